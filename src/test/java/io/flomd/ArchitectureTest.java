@@ -100,7 +100,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void sampleCodeViolatesEveryKindOfArchitectureRule() {
+    void everyRuleTypeHasAViolatingExample() {
         List<String> unseen = new ArchitectureRules(TANGLED)
                 .all().keySet().stream()
                         .filter(rule -> !VIOLATIONS.containsKey(rule))

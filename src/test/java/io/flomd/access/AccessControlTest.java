@@ -28,7 +28,7 @@ class AccessControlTest {
         "deny what=replace, true, true, 9, , ",
         "deny what=replace, true, true, 9, deploy, REPLACE"
     })
-    void refusesLockRequestWhenAnyActionItNeedsIsDenied(
+    void refusesLockWhenAnyRequiredPermissionIsDenied(
             String rule, boolean mayWait, boolean mayCreate, int priority, String group, AccessAction refused) {
         List<AccessAction> seen = new ArrayList<>();
         AccessControl control = new AccessControl(

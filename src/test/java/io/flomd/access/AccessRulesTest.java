@@ -52,7 +52,7 @@ class AccessRulesTest {
 
     /** Decomposed accents occur in files that were saved on macOS. */
     @Test
-    void patternWithDecomposedAccentsAlsoMatchesComposedName() {
+    void matchesAccentedNamesInBothUnicodeForms() {
         AccessRules rules = AccessRules.of(List.of("deny resource=/prod/gro\u0308\u00DFe"));
         for (String name : List.of("/prod/gr\u00F6\u00DFe", "/prod/gro\u0308\u00DFe")) {
             assertThat(rules.decide(lock(someone("192.0.2.7"), name)).allowed()).isFalse();
@@ -93,7 +93,7 @@ class AccessRulesTest {
 
     /** Checks every single-condition rule against every request in a small, fixed set. */
     @Test
-    void decidesLikeReferenceImplementationForSingleConditionRules() {
+    void agreesWithReferenceImplementationOnSimpleRules() {
         List<String> conditions = new ArrayList<>(List.of(""));
         NETWORKS.forEach(value -> conditions.add(" from=" + value));
         PRINCIPALS.forEach(value -> conditions.add(" principal=" + value));
@@ -137,7 +137,7 @@ class AccessRulesTest {
                     deny resource=units        ; units[5]       ; true
                     deny resource=units[*]     ; units[6]       ; false
                     """)
-    void deniesLockOnPathOrSetThatContainsDeniedResource(String rule, String name, boolean allowed) {
+    void deniesLockThatWouldCoverAForbiddenResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())

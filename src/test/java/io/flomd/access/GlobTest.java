@@ -31,7 +31,7 @@ class GlobTest {
     }
 
     @Test
-    void detectsWhetherAnyTextWithGivenPrefixCanMatch() {
+    void prefixMatchingAgreesWithRegularExpressions() {
         // Suffixes of up to four characters are enough. If a four-character pattern matches the text plus any suffix,
         // it also matches the text plus a suffix of at most four characters.
         List<String> ends = words("ab", 4);
@@ -80,7 +80,7 @@ class GlobTest {
     }
 
     @Test
-    void ignoresCaseOnlyForAsciiLettersAndOnlyOnRequest() {
+    void caseInsensitiveMatchingAppliesOnlyToAsciiLetters() {
         assertThat(new Glob("Web-[1]@", true).matches(bytes("wEB-[1]@"))).isTrue();
         assertThat(new Glob("@[", true).matches(bytes("`{"))).isFalse();
         assertThat(new Glob("Ä", true).matches(bytes("ä"))).isFalse();

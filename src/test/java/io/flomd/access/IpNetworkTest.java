@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IpNetworkTest {
     @ParameterizedTest
     @CsvSource({"239.255.0.1, true", "ff02::1, true", "223.255.255.255, false", "group.example.com, false"})
-    void recognizesMulticastAddressesButNotHostNames(String text, boolean isGroup) {
+    void recognizesMulticastAddresses(String text, boolean isGroup) {
         assertThat(IpNetwork.isMulticastAddress(text)).isEqualTo(isGroup);
     }
 

@@ -30,7 +30,7 @@ class LeaseListingTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
 
     @Test
-    void showsTimeLeftForLeasesAndLocksKeptAfterRelease() {
+    void showsRemainingTimeOfEachLock() {
         SessionInfo info = new SessionInfo("http", "192.0.2.7", null, null, "nightly", NOW);
         table.apply(new LeaseCommand.Open(KEY, NOW, info, 42 * SECOND));
         acquire(1, "/held", 0);
@@ -57,7 +57,7 @@ class LeaseListingTest {
     }
 
     @Test
-    void showsAgeOfListingWhenNodeIsPartitioned() {
+    void warnsAboutStaleDataWhenNodeIsPartitioned() {
         LockPages.Page report = new LockPages.Page(table.view(ViewQuery.all(100)), NOW, 15 * SECOND, Map.of(), null);
         assertThat(ListingFormat.TEXT.listing(List.of(report, report).iterator()))
                 .toIterable()

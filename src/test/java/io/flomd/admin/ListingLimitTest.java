@@ -22,7 +22,7 @@ class ListingLimitTest {
         "/manage/health, false",
         "/, false"
     })
-    void countsListingTowardsLimitUntilClientHasReadIt(String path, boolean limited) {
+    void limitsConcurrentRequestsForLockList(String path, boolean limited) {
         AtomicInteger refused = new AtomicInteger();
         ListingLimit limit = new ListingLimit(new ManagementPath("/manage/"), 1, refused::incrementAndGet);
         Disposable unread =

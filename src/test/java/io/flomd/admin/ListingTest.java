@@ -72,14 +72,14 @@ class ListingTest {
     }
 
     @Test
-    void listsNoEntriesInJsonOrTextWhenTableIsEmpty() {
+    void returnsEmptyListWhenThereAreNoLocks() {
         assertThat(listed(ListingFormat.JSON))
                 .matches("\\{\"at\":\"[^\"]+\",\"resources\":\\[],\"awaitingCreation\":\\[]}");
         assertThat(listed(ListingFormat.TEXT)).startsWith("RESOURCE").hasLineCount(1);
     }
 
     @Test
-    void listsResourcesSeparatelyWhenNamesDifferOnlyInInvalidUtf8() {
+    void doesNotMergeResourcesWithInvalidUtf8Names() {
         LockSession session = locks.session();
         for (byte last : new byte[] {(byte) 0xfe, (byte) 0xff}) {
             session.acquire(new io.flomd.table.AcquireRequest(

@@ -307,7 +307,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void showsCurrentTimeInListingEvenIfTableIsIdle() {
+    void includesCurrentTimeInLockList() {
         Instant before = Instant.now().truncatedTo(ChronoUnit.MICROS);
         http.get()
                 .uri("/locks")

@@ -82,7 +82,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void stopsReadingTableWhileClientDoesNotReadResponse() throws IOException {
+    void pausesResponseWhenClientStopsReading() throws IOException {
         Socket slow = begin("/locks");
         // The client does not read, so the server must stop reading the table early. The whole listing is larger than
         // 10 MB, and the server may buffer at most 1 MB in addition to the socket buffers.
@@ -102,7 +102,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void refusesListingsAboveTheLimit() throws IOException {
+    void rejectsTooManyConcurrentRequestsForLockList() throws IOException {
         begin("/locks");
         Socket second = begin("/locks?prefix=r");
         assertThat(answer("/locks"))

@@ -67,7 +67,7 @@ class AlertRulesIT {
     }
 
     @Test
-    void rulesRenderedFromExampleValuesPassPromtoolLint() throws Exception {
+    void alertRulesInExamplesPassPromtoolLint() throws Exception {
         for (String mode : List.of("monitored", "everything")) {
             for (Map<String, Object> object : Chart.render(mode).plain().values()) {
                 if ("PrometheusRule".equals(object.get("kind"))) {

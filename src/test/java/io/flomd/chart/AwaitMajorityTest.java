@@ -82,7 +82,7 @@ class AwaitMajorityTest {
         "1, 3, 2, 0, the other nodes are being deleted as well",
         "1, 2, 2, 1, two members can never spare one"
     })
-    void preStopHookExitsImmediatelyWhenWaitingCannotProtectQuorum(
+    void doesNotDelayShutdownUnnecessarily(
             int ready, int members, int open, int readyPods, String reason) throws Exception {
         show(ready, members, open, readyPods);
         awaitEnd(start(3600));
@@ -92,7 +92,7 @@ class AwaitMajorityTest {
 
     @ParameterizedTest
     @CsvSource({"3, 2", "5, 3"})
-    void delaysShutdownWhileStoppingNodeWouldBreakQuorum(int members, int open) throws Exception {
+    void delaysShutdownThatWouldBreakQuorum(int members, int open) throws Exception {
         show(1, members, open, open - 1);
         Process hook = start(3600);
         await().atMost(Duration.ofMinutes(1)).until(() -> log().contains(WAITS));
@@ -110,7 +110,7 @@ class AwaitMajorityTest {
      * node's lease expires.
      */
     @Test
-    void delaysShutdownWhenFailedPeerIsStillReportedAsAlive() throws Exception {
+    void delaysShutdownWhenPeerFailureIsDetectedLate() throws Exception {
         show(1, 3, 3, 1);
         start(3600);
         await().atMost(Duration.ofMinutes(1)).until(() -> scrapes.get() > 0);
@@ -153,7 +153,7 @@ class AwaitMajorityTest {
     }
 
     @Test
-    void usesLongGracePeriodForPodDeletionButNotForLivenessFailure() {
+    void usesShorterGracePeriodWhenLivenessProbeFails() {
         assertThat(CHART.pods().getSpec().getTerminationGracePeriodSeconds()).isEqualTo(3630);
         assertThat(CHART.container().getLivenessProbe().getTerminationGracePeriodSeconds())
                 .isEqualTo(30);

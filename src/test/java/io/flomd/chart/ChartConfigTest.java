@@ -110,7 +110,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void addsConfiguredAllowedHostsToServiceDnsNames() throws Exception {
+    void allowsConfiguredHostsAndServiceDnsNames() throws Exception {
         RenderedChart chart = Chart.renderValues(
                 "{fullnameOverride: locks, allowedHosts: [locks.example.com, locks], clusterDomain: cluster.example}");
         try (ConfigurableApplicationContext context = ChartService.start(chart, directory)) {
@@ -126,7 +126,7 @@ class ChartConfigTest {
 
     /** The chart's schema cannot validate time zones, so the server has to reject this value. */
     @Test
-    void failsStartupWhenInvalidValuePassesTheSchema(CapturedOutput output) {
+    void serverFailsToStartWithInvalidConfigValue(CapturedOutput output) {
         RenderedChart chart = Chart.renderValues("config: {flom: {locking: {time-zone: Europe/Rom}}}");
         assertThatThrownBy(() -> ChartService.start(chart, directory)).isNotNull();
         assertThat(output).contains("flom.locking.time-zone = Europe/Rom: not allowed");

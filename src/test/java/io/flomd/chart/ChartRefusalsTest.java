@@ -157,7 +157,7 @@ class ChartRefusalsTest {
                 "{flom.locking: {max-overtakes: 7}}",
                 "{flom.locking.max-overtakes: 7}"
             })
-    void acceptsConfigKeysInEverySpringRelaxedBindingForm(String config) {
+    void acceptsAlternativeSpellingsOfConfigKeys(String config) {
         assertThat(String.valueOf(
                         Chart.renderValues("config: " + config).plain().get("ConfigMap/flomd")))
                 .containsPattern("(?i)max[-_]?overtakes: .*7");

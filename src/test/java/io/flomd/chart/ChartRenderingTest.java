@@ -93,7 +93,7 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void everyServiceTargetsPortsThatServerPodExposes(String mode) {
+    void everyServicePointsToExistingContainerPorts(String mode) {
         RenderedChart chart = Chart.render(mode);
         Map<String, String> podLabels = chart.pods().getMetadata().getLabels();
         Map<String, String> selector = chart.selector();

@@ -33,7 +33,7 @@ class ClusterChartTest {
     private final RenderedChart chart = Chart.renderValues(VALUES);
 
     @Test
-    void startsThreePodsInParallelWithVolumesAndStableNames() {
+    void rendersStatefulSetWithThreeReplicas() {
         StatefulSetSpec spec = chart.one(StatefulSet.class).getSpec();
         assertThat(spec.getReplicas()).isEqualTo(3);
         assertThat(spec.getPodManagementPolicy()).isEqualTo("Parallel");
@@ -49,7 +49,7 @@ class ClusterChartTest {
     }
 
     @Test
-    void configuresNodeNameSecretAndMembers() {
+    void passesClusterSettingsToEachPod() {
         Container container = chart.one(StatefulSet.class)
                 .getSpec()
                 .getTemplate()

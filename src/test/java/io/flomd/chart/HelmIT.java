@@ -42,7 +42,7 @@ class HelmIT {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void helmCommandAndHelmLibraryRenderIdenticalExamples(String mode) throws IOException {
+    void helmCliAndJavaLibraryRenderIdenticalManifests(String mode) throws IOException {
         String values = Files.writeString(folder.resolve("values.yaml"), Chart.values(mode))
                 .toString();
         succeed("lint", "--strict", CHART, "-f", values);

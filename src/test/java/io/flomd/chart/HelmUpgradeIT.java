@@ -81,7 +81,7 @@ class HelmUpgradeIT {
      * must therefore stop before the upgrade.
      */
     @Test
-    void scalesToZeroBeforeUpgradingFromFirstClusterRelease() {
+    void upgradesOldClusterByFirstScalingToZero() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
         String commands = block("helm/flomd/README.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
         int switchedOff = commands.indexOf("\n") + 1;
@@ -132,7 +132,7 @@ class HelmUpgradeIT {
 
     /** Nodes with different secrets reject each other, so a rollback must not restore the old secret. */
     @Test
-    void regeneratesDeletedNodeSecretAndKeepsItOnRollback() {
+    void regeneratesClusterSecretAfterItIsDeleted() {
         succeed("helm install flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         Object nodes = api.objects().get("Secret/flomd-nodes").get("data");
         succeed(block("helm/flomd/README.md", "kubectl delete secret flomd-nodes"));

@@ -25,7 +25,7 @@ class NetworkAccessTest {
     private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
 
     @Test
-    void admitsClientsScrapersAndOperatorsOnlyToPortsTheyNeed() {
+    void networkPolicyOpensOnlyRequiredPorts() {
         NetworkPolicy policy = Chart.render("guarded").one(NetworkPolicy.class);
         assertThat(portsFor(policy, peer -> inNamespace(peer, "flomd.io/client", "true")))
                 .containsExactly("locks");
@@ -38,7 +38,7 @@ class NetworkAccessTest {
     }
 
     @Test
-    void admitsScrapersToHttpPortWhenThereIsNoManagementPort() {
+    void allowsScrapingOnHttpPortByDefault() {
         NetworkPolicy policy = Chart.renderValues("""
                 networkPolicy:
                   enabled: true
@@ -74,7 +74,7 @@ class NetworkAccessTest {
     }
 
     @Test
-    void routesIngressToHttpPortWithTlsAndAnAllowedHost() {
+    void exposesConsoleThroughIngressWithTls() {
         RenderedChart chart = Chart.render("console");
         IngressSpec ingress = chart.one(Ingress.class).getSpec();
         assertThat(ingress.getTls())

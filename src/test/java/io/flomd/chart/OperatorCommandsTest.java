@@ -51,7 +51,7 @@ class OperatorCommandsTest {
      * with that tag.
      */
     @Test
-    void commandsThatSetTheImageRepositoryAlsoSetTheTag() {
+    void documentedCommandsNeverOmitTheImageTag() {
         assertThat(commands.stream().flatMap(String::lines).filter(line -> line.contains("image.repository=")))
                 .hasSizeGreaterThan(3)
                 .allMatch(line -> line.contains("--set-string image.tag="));
@@ -68,7 +68,7 @@ class OperatorCommandsTest {
 
     /** Without {@code --wait}, Helm returns before the pod exists, and {@code helm test} fails. */
     @Test
-    void documentedInstallCommandWaitsBeforeHelmTestRuns() {
+    void documentedInstallCommandWaitsUntilPodsAreReady() {
         assertThat(commands)
                 .filteredOn(block -> block.contains("helm install") && block.contains("helm test"))
                 .isNotEmpty()

@@ -34,7 +34,7 @@ class RestoredPodsIT {
     private static final Path PAGE = Chart.DIRECTORY.resolve("README.md");
 
     @Test
-    void documentedVolumeBackupAndSecretProceduresSucceed(@TempDir Path root) throws IOException {
+    void documentedRecoveryProceduresSucceed(@TempDir Path root) throws IOException {
         SystemRequirements.requireNamespaces("cp", "curl", "ip", "sed", "sysctl");
         String restore = PageBlocks.with("initContainers:", PAGE);
         RenderedChart chart = Chart.renderValues("cluster: {enabled: true}\n" + restore + "\n");

@@ -58,7 +58,7 @@ class RestrictedProfileTest {
     }
 
     @Test
-    void usesDefaultServiceAccountWithoutTokenWhenNoneIsCreated() {
+    void staysCompliantWithDefaultServiceAccount() {
         RenderedChart chart = Chart.renderValues("serviceAccount: {create: false}");
         assertThat(chart.every(ServiceAccount.class)).isEmpty();
         assertThat(server(chart).getServiceAccountName()).isEqualTo("default");
@@ -97,14 +97,14 @@ class RestrictedProfileTest {
             securityContext: {readOnlyRootFilesystem: false}               | flomd: root is written to
             extraVolumes: [{name: host, hostPath: {path: /}}]              | volume host
             """)
-    void profileCheckReportsViolationCausedByChartValues(String values, String violation) {
+    void detectsInsecureChartValues(String values, String violation) {
         assertThat(RestrictedProfile.violations(server(Chart.renderValues(values))))
                 .containsExactly(violation);
     }
 
     @ParameterizedTest
     @CsvSource({"hostPID, host PID", "hostIPC, host IPC", "automountServiceAccountToken, token"})
-    void profileCheckReportsViolationInManuallyEditedPod(String key, String violation) {
+    void detectsInsecurePodSettings(String key, String violation) {
         PodSpec pod = Chart.renderValues("{}")
                 .one(StatefulSet.class)
                 .getSpec()

@@ -71,7 +71,7 @@ class RunbooksTest {
     /** The commands must work for both a standalone server and a cluster. */
     @ParameterizedTest
     @ValueSource(strings = {"host-network", "host-network-cluster"})
-    void runbookCommandsReferOnlyToObjectsThatTheChartCreates(String mode) {
+    void runbooksMentionOnlyExistingKubernetesObjects(String mode) {
         RenderedChart chart = Chart.renderValues(Chart.values(mode) + "\nprometheusRule: {enabled: true}\n");
         List<String> there = new ArrayList<>(List.of("\"$POD\"", "\"$pod\""));
         chart.every(Service.class)

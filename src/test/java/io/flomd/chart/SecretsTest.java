@@ -84,14 +84,14 @@ class SecretsTest {
      * target revision exists in the cluster but is missing from the current revision.
      */
     @Test
-    void keepsSecretInManifestWhenUpgradingFromOlderChartVersion() {
+    void preservesSecretCreatedByOlderChartVersion() {
         RenderedChart chart = renderInCluster("", tokens("other: annotation", "operator-token: b2xk"));
         assertThat(hooks(chart)).containsExactly("flomd-tokens null");
         assertThat(text(chart, "flomd-tokens", "operator-token")).isEqualTo("old");
     }
 
     @Test
-    void failsWhenUnrelatedSecretAlreadyUsesTokenSecretName() {
+    void failsWhenSecretNameIsAlreadyTaken() {
         assertThatThrownBy(() -> renderInCluster("", "flomd-tokens: {metadata: {name: flomd-tokens}}"))
                 .hasMessageContaining("the Secret flomd-tokens exists, but lacks the label")
                 .hasMessageContaining("tokens.existingSecret");
@@ -173,7 +173,7 @@ class SecretsTest {
     }
 
     @Test
-    void generatesNoNodeSecretWhenUserProvidesSecretOrTlsBundle() {
+    void usesClusterCredentialsProvidedByUser() {
         RenderedChart chart = Chart.renderValues("{cluster: {enabled: true, secretName: mine}}");
         assertThat(secretOfNodes(chart)).containsExactly("mine");
         assertThat(chart.plain()).doesNotContainKey("Secret/flomd-nodes");

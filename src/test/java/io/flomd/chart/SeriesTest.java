@@ -128,7 +128,7 @@ class SeriesTest {
     }
 
     @Test
-    void detectsQueryWithUnknownMetricLabelOrValue() {
+    void detectsUnknownMetricOrLabelInQuery() {
         String good = "sum by (type) (flom_waiters{job=\"flomd\",mode=\"EX\"})";
         assertThat(scrape.find(PromSelector.selectors(good).get(0))).isNotEmpty();
         for (String bad : List.of("flom_waiting{}", "flom_waiters{mode=\"XX\"}", "flom_waiters{kind=\"simple\"}")) {

@@ -64,7 +64,7 @@ class CancelOnShutdownIT {
     }
 
     @Test
-    void withdrawsRequestWhenScriptIsTerminated() throws Exception {
+    void cancelsLockRequestWhenLauncherScriptIsTerminated() throws Exception {
         try (FlomClient holder = holder();
                 HeldLock lock = hold(holder)) {
             assertThatItIsWithdrawn(
@@ -73,7 +73,7 @@ class CancelOnShutdownIT {
     }
 
     @Test
-    void withdrawsRequestWhenJvmWithoutScriptIsTerminated() throws Exception {
+    void cancelsLockRequestWhenJvmIsTerminated() throws Exception {
         try (FlomClient holder = holder();
                 HeldLock lock = hold(holder)) {
             String[] words = {

@@ -26,7 +26,7 @@ class CommandLineTest {
     }
 
     @Test
-    void takesNextWordAsOptionValueEvenIfItStartsWithDash() throws CommandFailure {
+    void acceptsOptionValueThatStartsWithDash() throws CommandFailure {
         CommandLine options = CommandLine.parse("-s -path --resource-name --verbose -a -- -d -1 x".split(" "));
         assertThat(options.text(Options.SOCKET_NAME)).isEqualTo("-path");
         assertThat(options.text(Options.RESOURCE_NAME)).isEqualTo("--verbose");
@@ -141,7 +141,7 @@ class CommandLineTest {
     }
 
     @Test
-    void acceptsCommandStartingWithDashAfterDoubleHyphen() throws CommandFailure {
+    void acceptsUnicodeDashAsCommandName() throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"--", "\u2014"}).words()).containsExactly("\u2014");
     }
 
@@ -222,7 +222,7 @@ class CommandLineTest {
                 "--tls-check-peer-id=yes | ERROR: TLS check peer id can not be specified without full TLS configuration. |"
                         + " Configuration is not valid, cannot go on!",
             })
-    void reportsInvalidValueOnStdoutOrStderrAsOriginalFlomDoes(String args, String out, String err) {
+    void reportsInvalidValuesLikeOriginalFlom(String args, String out, String err) {
         List<String> all = new java.util.ArrayList<>(List.of(args.split(" ")));
         all.addAll(List.of("--", "true"));
         CommandRun run = CommandRun.of(all.toArray(new String[0]));
@@ -264,7 +264,7 @@ class CommandLineTest {
     }
 
     @Test
-    void warnsWhenResourceTypeIgnoresModeOrQuantity() {
+    void warnsAboutOptionsUnsupportedByResourceType() {
         CommandRun run = CommandRun.of("-V", "-r", "_s_a[1]", "-l", "PR", "-q", "2");
         assertThat(run.err())
                 .contains("\n\n** (flom:")
@@ -309,7 +309,7 @@ class CommandLineTest {
     }
 
     @Test
-    void failsWhenDebugFeatureOptionIsGiven() {
+    void rejectsUnsupportedDebugOption() {
         CommandRun run = CommandRun.of("--debug-feature", "tls.client");
         assertThat(run.exitStatus()).isEqualTo(1);
         assertThat(run.err()).contains("tls.client");
@@ -317,7 +317,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @CsvSource({"0x8, 8", "8junk, 8", "010, 8", "abc, 0", "'', 0", "0x, 0"})
-    void parsesTraceMaskUpToFirstInvalidCharacter(String word, long mask) {
+    void stopsParsingNumberAtFirstInvalidCharacter(String word, long mask) {
         assertThat(CInteger.leading(word)).isEqualTo(mask);
     }
 

@@ -18,7 +18,7 @@ class CommandStartTest {
     Path dir;
 
     @Test
-    void acquiresFreeLockEvenIfServerAnswersAfterLockTimeout() {
+    void acquiresFreeLockEvenIfServerIsSlow() {
         try (ScriptedServer server = new ScriptedServer(new Pause(60), first(0))) {
             CommandRun run = CommandRun.at(server.port(), "-o", "5", "--", "true");
             assertThat(run.err()).isEmpty();
@@ -80,7 +80,7 @@ class CommandStartTest {
     }
 
     @Test
-    void tracesClientStepsLikeOriginalFlom() {
+    void printsDebugLogLikeOriginalFlom() {
         try (ScriptedServer server = new ScriptedServer(first(0))) {
             CommandRun run = CommandRun.in(
                     dir, Map.of("FLOM_TRACE_MASK", "0x8"), "-a", "127.0.0.1", "-p", "" + server.port(), "--", "true");

@@ -93,7 +93,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void failsPeerIdCheckWhenCertificateBelongsToAnotherMachine() {
+    void failsWhenClientCertificateBelongsToAnotherMachine() {
         try (TestServer server = TlsTestServer.start(serverFiles, true)) {
             assertFailed(
                     run(server, good),

@@ -55,7 +55,7 @@ class ContainedCommandsIT {
     }
 
     @Test
-    void commandsFinishNormallyUnlessSignalled() throws Exception {
+    void commandsFinishNormallyUnlessTheyReceiveASignal() throws Exception {
         SystemRequirements.requireNamespaces("unshare", "dash", "bash", "busybox");
         Files.copy(Path.of("target", "flom.jar"), dir.resolve("flom.jar"));
         RunningProcess archive = RunningProcess.start(

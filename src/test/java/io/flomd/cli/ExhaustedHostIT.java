@@ -88,7 +88,7 @@ class ExhaustedHostIT extends FlomScriptFixture {
     }
 
     @Test
-    void terminatesCommandOnLockLossWhenProcessLimitIsReached() throws Exception {
+    void terminatesCommandWhenLockIsLost() throws Exception {
         Process flom = startAllProcesses();
         server.close();
         assertThatItEnds(flom, 99);

@@ -63,7 +63,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void usesValidArchive() throws Exception {
+    void usesValidClassDataArchive() throws Exception {
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isTrue();
         // The script must not disable the JIT compiler with -Xint here, because a TLS handshake would then take
@@ -102,7 +102,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoresArchiveAfterJarIsReplaced() throws Exception {
+    void ignoresClassDataArchiveAfterJarIsReplaced() throws Exception {
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
@@ -116,7 +116,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoresTruncatedArchive() throws Exception {
+    void ignoresTruncatedClassDataArchive() throws Exception {
         try (RandomAccessFile file = new RandomAccessFile(archive().toFile(), "rw")) {
             file.setLength(file.length() / 2);
         }
@@ -125,14 +125,14 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoresArchiveWithoutChecksum() throws Exception {
+    void ignoresClassDataArchiveWithoutChecksum() throws Exception {
         Files.delete(dir.resolve("flom.sum"));
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
     }
 
     @Test
-    void runsWhenJvmCannotReadArchive() throws Exception {
+    void runsEvenIfClassDataArchiveIsUnreadable() throws Exception {
         // Create an archive that the script considers valid but the JVM cannot read. This happens if "java" is a
         // wrapper that now starts a different JVM.
         Files.delete(archive());

@@ -70,7 +70,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void passesGrantedElementAsLastArgumentAndInEnvironment() throws IOException {
+    void tellsCommandWhichSetElementWasLocked() throws IOException {
         Path out = dir.resolve("out");
         CommandRun run = CommandRun.at(
                 port,
@@ -89,7 +89,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void passesNoElementArgumentToCommandForSimpleResource() {
+    void addsNoCommandArgumentForSimpleLock() {
         Path out = dir.resolve("out");
         CommandRun.at(port, "-r", "foo", "--", "sh", "-c", "echo $# \"${FLOM_ELEMENT-unset}\" > " + out, "sh");
         assertThat(out).hasContent("0 unset");
@@ -127,7 +127,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void releasesLockWhenCommandCannotStartEvenIfStderrIsBlocked() throws Exception {
+    void releasesLockEvenIfStderrIsBlocked() throws Exception {
         CountDownLatch writes = new CountDownLatch(1);
         CountDownLatch reads = new CountDownLatch(1);
         OutputStream full = new OutputStream() {
@@ -199,7 +199,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void doesNotRunCommandWhenRequestIsRefusedAfterWaiting() throws Exception {
+    void doesNotRunCommandWhenLockIsRefused() throws Exception {
         Path ran = dir.resolve("ran");
         CompletableFuture<CommandRun> late = CompletableFuture.supplyAsync(
                 () -> CommandRun.at(port, "-r", "r[2]", "-e", "no", "-q", "3", "--", "touch", ran.toString()));
@@ -213,7 +213,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void doesNotRestartLockTimeoutWhenServerSendsInterimReply() {
+    void interimReplyDoesNotResetLockTimeout() {
         // If each message restarted the timeout, the request would fail only after 5.5 seconds.
         try (ScriptedServer scripted = new ScriptedServer(first(2), new Pause(2500), later(24, 1))) {
             long begin = System.nanoTime();
@@ -225,7 +225,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void doesNotStartMissingServerWhenLifespanIsZero() throws IOException {
+    void failsWithoutServerWhenAutoStartIsDisabled() throws IOException {
         int freePort = FreePorts.one();
         String message = "flom_client_connect: ret_cod=-105 (ERROR: 'connect' function returned an error condition)\n";
         assertThat(CommandRun.at(freePort, "--", "true").asTheOriginal()).isEqualTo(new CommandRun(99, "", message));

@@ -38,13 +38,13 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void appendsElementAsLastArgument() throws Exception {
+    void passesNameOfLockedElementToCommand() throws Exception {
         assertThat(script.run("flom -r a.b.c -- sh -c 'echo \"$FLOM_ELEMENT $FLOM_RESOURCE $*\"' x 'y  z'"))
                 .isEqualTo(new CommandRun(0, "a a.b.c y  z a\n", ""));
     }
 
     @Test
-    void passesJavaToolOptionsToCommandButNotToFlomJvm() throws Exception {
+    void passesJavaEnvironmentVariablesOnlyToCommand() throws Exception {
         String agent = "-agentpath:/nonexistent.so";
         assertThat(script.run(
                         "export JAVA_TOOL_OPTIONS=" + agent + " _JAVA_OPTIONS=-Da=b JDK_JAVA_OPTIONS=-Dc=d",
@@ -166,7 +166,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void reportsWhereJavaWasNotFound() throws Exception {
+    void reportsMissingJavaInstallation() throws Exception {
         assertThat(script.run("export JAVA_HOME=/nonexistent", "flom -- echo ran"))
                 .isEqualTo(
                         new CommandRun(99, "", "flom: no java in /nonexistent/bin, where JAVA_HOME says that it is\n"));
@@ -175,7 +175,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void exitsAfterCommandFinishesEvenIfJvmIsSlowToExit() throws Exception {
+    void doesNotWaitForSlowJvmShutdown() throws Exception {
         // This java wrapper lingers for ten minutes after the JVM has exited.
         Path java = Files.createDirectories(dir.resolve("jvm/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n'" + System.getProperty("java.home") + "/bin/java' \"$@\"\nsleep 600\n");
@@ -288,7 +288,7 @@ class FlomScriptIT extends FlomScriptFixture {
      */
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
-    void letsCommandStopItsChildrenFirstWhenKillModeIsMixed(String cause) throws Exception {
+    void canTerminateCommandBeforeItsChildProcesses(String cause) throws Exception {
         String loop = "while :; do sleep 0.05; done";
         script.write(
                 "tool.sh",
@@ -330,7 +330,7 @@ class FlomScriptIT extends FlomScriptFixture {
      */
     @ParameterizedTest
     @CsvSource({"exit 6, 6", "exit 0, 0", "exit 127, 127", "kill -KILL $$, 137"})
-    void returnsStatusOfCommandThatExitsWhileSignalIsForwarded(String end, int status) throws Exception {
+    void preservesExitStatusWhileForwardingSignal(String end, int status) throws Exception {
         String waited = "    status=$?\n";
         String text = Files.readString(FlomScript.PATH);
         assertThat(text).contains(waited);
@@ -464,7 +464,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void releasesLockWhenTakeOptionCannotPrintKey() throws Exception {
+    void releasesLockWhenItsKeyCannotBePrinted() throws Exception {
         server.close();
         server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         script = new FlomScript(dir, server.address().getPort());

@@ -140,7 +140,7 @@ class HostTokenTest {
 
     /** If no process listens on the port, flom uses the token file only if the calling user owns that file. */
     @Test
-    void usesStaleTokenFileOnlyIfCallerOwnsIt() throws Exception {
+    void ignoresStaleTokenFileOfAnotherUser() throws Exception {
         Files.createLink(home.resolve("run").resolve("token-1"), file);
         String user = Files.getOwner(file).getName();
         for (String login : List.of(user, "nobody-" + user)) {
@@ -162,7 +162,7 @@ class HostTokenTest {
     }
 
     @Test
-    void shutdownDeletesTokenFileOfStoppedServerOnly() {
+    void serverDeletesOnlyItsOwnTokenFile() {
         Path other = home.resolve("run");
         try (ConfigurableApplicationContext second = start(other.toString())) {
             String secondPort = second.getEnvironment().getRequiredProperty("local.server.port");
@@ -187,7 +187,7 @@ class HostTokenTest {
     }
 
     @Test
-    void releaseOptionFailsWithHintWhenTokenFileIsDisabled() {
+    void cannotRevokeLockWhenTokenFileIsDisabled() {
         try (ConfigurableApplicationContext without = start("")) {
             port = without.getEnvironment().getRequiredProperty("local.server.port");
             CommandRun run = flom("--release=1", "--reason=x");

@@ -129,7 +129,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void terminatesAndThenKillsAllProcessesWhenFlomIsKilled() throws Exception {
+    void stopsAllChildProcessesWhenFlomIsKilled() throws Exception {
         try (FlomProcess flom = flom("-r", "foo", "--kill-after=4000ms", "--", "sh", family())) {
             List<Long> family = awaitFamily();
             ProcessHandle watcher = awaitWatcher(flom.process());
@@ -180,7 +180,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void keepsCommandRunningAfterFlomIsKilledIfOnLostOptionIsContinue() throws Exception {
+    void canKeepCommandRunningAfterFlomIsKilled() throws Exception {
         String done = "echo yes > " + dir.resolve("done");
         String child = script(
                 "child.sh",

@@ -55,7 +55,7 @@ class LeaseOptionsTest {
                 "--take=10s --lease | 10000 | 0 | 0",
                 "--take=10m --keep=1h | 30000 | 3600000 | 0",
             })
-    void usesDefaultLeaseWhenHoldOrKeepOptionIsGiven(String args, long lease, long keep, long hold)
+    void enablesLeaseWhenHoldTimeIsSpecified(String args, long lease, long keep, long hold)
             throws CommandFailure {
         CommandSettings settings = read(args);
         assertThat(List.of((long) settings.leaseMillis, settings.keepMillis, settings.holdMillis))
@@ -75,7 +75,7 @@ class LeaseOptionsTest {
     }
 
     @Test
-    void extendsHoldTimeByTimeNeededToKillCommand() throws CommandFailure {
+    void addsShutdownGracePeriodToHoldTime() throws CommandFailure {
         LockRequest request = LockRequest.of("a");
         assertThat(LeaseOptions.withTimes(request, read("--hold=1m --kill-after=2s true"))
                         .holdMillis())
@@ -136,7 +136,7 @@ class LeaseOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--lease", "--keep=1m", "--hold=1m", "--take", "--release-key=0123456789012345678901"})
-    void reportsThatOriginalServerHasNoLeases(String option) {
+    void failsWhenServerDoesNotSupportLeases(String option) {
         Path ran = dir.resolve("ran");
         List<String> args = new ArrayList<>(List.of(option));
         if (!option.startsWith("--take") && !option.startsWith("--release-key")) {

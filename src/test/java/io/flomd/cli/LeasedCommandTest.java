@@ -59,7 +59,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void passesLockVariablesAndReleasesLockWhenCommandExits() {
+    void releasesLockWhenCommandExits() {
         Path out = dir.resolve("out");
         CommandRun run = flom(
                 "--lease",
@@ -79,7 +79,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void preventsSecondRunUntilKeepTimeHasPassed() {
+    void refusesSecondJobDuringMinimumHoldTime() {
         Path log = dir.resolve("log");
         String[] job = {"-r", "/nightly", "-o", "0", "--keep=1h", "--", "sh", "-c", "echo ran >> " + log};
         assertThat(flom(job)).isEqualTo(new CommandRun(0, "", ""));
@@ -91,7 +91,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void nextJobWaitsUntilKeepTimeHasPassed() {
+    void delaysNextJobUntilMinimumHoldTimeEnds() {
         long begin = System.nanoTime();
         assertThat(flom("-r", "/nightly", "--keep=1s", "--", "true").exitStatus())
                 .isZero();
@@ -117,7 +117,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void letsJobOutliveHoldTimeIfOnLostOptionIsContinue() throws Exception {
+    void canKeepJobRunningAfterLockExpires() throws Exception {
         Path passedOn = dir.resolve("passed-on");
         String patient = "while ! [ -e " + passedOn + " ]; do sleep 0.02; done; exit 4";
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -136,7 +136,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void releasesLockByKeyThatTakeOptionPrinted() {
+    void releasesReservedLockByItsKey() {
         CommandRun first = flom("-r", "/deploy", "--take");
         assertThat(first.exitStatus()).isZero();
         assertThat(first.err()).isEmpty();
@@ -153,20 +153,20 @@ class LeasedCommandTest {
     }
 
     @Test
-    void printsKeyAndGrantedElementWhenTakeOptionLocksSet() {
+    void printsWhichSetElementWasReserved() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
         assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void expiresLockAfterDurationGivenToTakeOption() {
+    void reservedLockExpiresAfterRequestedDuration() {
         assertThat(flom("-r", "/deploy", "--take=1s").exitStatus()).isZero();
         await().until(() -> isFree("/deploy"));
     }
 
     @Test
-    void exitsWithBusyStatusWhenTakeOptionFindsLockHeld() {
+    void cannotReserveLockThatIsAlreadyHeld() {
         assertThat(flom("-r", "/deploy", "--take").exitStatus()).isZero();
         CommandRun busy = flom("-r", "/deploy", "-o", "0", "--take");
         assertThat(busy.asTheOriginal())

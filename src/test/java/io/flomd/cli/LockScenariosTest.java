@@ -146,12 +146,12 @@ class LockScenariosTest {
     }
 
     @Test
-    void serverRefusesKeepTimeAboveItsLimit() {
+    void serverRejectsExcessiveHoldTime() {
         assertThat(flom("-r", "/monthly", "--keep=30d", "--", "true").err()).contains("flom.lease.max-hold is 7d");
     }
 
     @Test
-    void statusOptionDistinguishesLostLockFromMissingServer() throws Exception {
+    void usesConfiguredExitCodeForEachFailure() throws Exception {
         String[] statuses = {"--status=no-server=75,lost=76"};
         assertThat(flom("-p", "1", "-r", "/lost", statuses[0], "--", "true").exitStatus())
                 .isEqualTo(75);
@@ -161,7 +161,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void showOptionReportsLockStateInExitStatus() throws Exception {
+    void reportsLockStateThroughExitCode() throws Exception {
         String statuses = "--status=held=0,kept=3,free=4";
         assertThat(flom("--show", "/state", statuses).exitStatus()).isEqualTo(4);
         Job job = job("-r", "/state", "--keep=1h");
@@ -183,7 +183,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void runsCommandUnlockedWhenNoServerAnswersIfFallbackIsEnabled() throws IOException {
+    void canRunWithoutLockWhenServerIsUnreachable() throws IOException {
         Path ran = dir.resolve("ran");
         CommandRun run = flom(
                 "-p",
@@ -207,7 +207,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void keepsLockOnlyAfterSuccessfulRunWhenKeepIfOptionIsSuccess() {
+    void canRetainLockOnlyWhenCommandSucceeds() {
         String[] job = {"-r", "/once", "-o", "0", "--keep=1h", "--keep-if=success", "--", "sh", "-c", "exit 5"};
         assertThat(flom(job).exitStatus()).isEqualTo(5);
         job[job.length - 1] = "exit 0";
@@ -265,7 +265,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void refusesWaitingCommandWhenItsReservationIsReleased() throws Exception {
+    void failsWaitingCommandWhenParentLockIsReleased() throws Exception {
         String key = flom("-r", "/stage", "--take").out();
         String inner = "/stage~" + token("/stage") + "/db";
         Job first = job("-r", "/stage/db", "--under", key);
@@ -283,7 +283,7 @@ class LockScenariosTest {
 
     /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
-    void letsNestedCommandShareLockAcquiredByTakeover() throws Exception {
+    void sharesForciblyAcquiredLockWithNestedCommand() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -294,7 +294,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void expiresLockAfterHoldTimeEvenIfAcquiredByTakeover() throws Exception {
+    void forciblyAcquiredLockExpiresAfterHoldTime() throws Exception {
         Job urgent = job("-r", "/brief", "--take-over", "--reason=test", "--hold=1s", "--on-lost=continue");
 
         assertThat(flom("-r", "/brief", "--", "true").exitStatus()).isZero();
@@ -338,7 +338,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsParentKeyWhenMalformedOrCombinedWithTakeover() {
+    void rejectsInvalidKeyForParentLock() {
         assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
                         .err())
                 .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; allowed is what --take has printed\n");
@@ -355,13 +355,13 @@ class LockScenariosTest {
     }
 
     @Test
-    void ignoresEmptyParentKeyInEnvironment() {
+    void ignoresEmptyEnvironmentVariableForParentLock() {
         assertThat(flom(Map.of("FLOM_UNDER", ""), "--show-url=http://127.0.0.1:1", "-r", "/plain", "--", "true"))
                 .isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void fallsBackToRunningWithoutLockEvenIfParentKeyIsInEnvironment() {
+    void nestedCommandCanRunWhenServerIsUnreachable() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
@@ -375,7 +375,7 @@ class LockScenariosTest {
      * until then.
      */
     @Test
-    void holdsSecondLockUntilCommandExitsWhenFirstLockIsRevoked() throws Exception {
+    void keepsSecondLockWhenFirstIsRevoked() throws Exception {
         Path begun = dir.resolve("begun");
         Path warned = dir.resolve("warned");
         Path done = dir.resolve("done");
@@ -394,7 +394,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsInvalidUseOfElementAndTakeoverOptions() {
+    void rejectsInvalidOptionsWhenLockingSeveralResources() {
         assertThat(flom("-r", "/a", "-r", "/b", "--element=red", "--", "true").err())
                 .contains("resource '/a' has no element 'red'");
         assertThat(flom("-r", "/a", "-r", "/b", "--take-over", "--reason=test", "--", "true")
@@ -416,7 +416,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void locksSeveralElementsOrOneNamedElementOfSet() throws Exception {
+    void locksRequestedElementsOfAResourceSet() throws Exception {
         String phones = "phone1.phone2.phone3";
         Job two = job("-r", phones, "-q", "2");
         assertThat(Files.readString(two.file())).contains("FLOM_ELEMENT=phone1 phone2\n");
@@ -506,7 +506,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void prolongsReservationWhenExtendOptionIsGiven() {
+    void extendsLeaseOfReservedLock() {
         String key = flom("-r", "/demo", "--take=1m").out().strip();
         assertThat(flom("--extend", key + "=2h")).isEqualTo(new CommandRun(0, "", ""));
         assertThat(flom("--show", "/demo").out()).contains("(lease, 119 min left)");
@@ -518,7 +518,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void revokesLockAndSkipsQueueWhenCommandTakesOver() throws Exception {
+    void cliCanForciblyAcquireAHeldLock() throws Exception {
         Path order = dir.resolve("order");
         Job running = job("-r", "/live", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/live", 0, "--", "sh", "-c", "echo usual >> " + order);
@@ -540,7 +540,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void revokesLockAndSkipsQueueWhenJavaClientTakesOver() throws Exception {
+    void javaClientCanForciblyAcquireAHeldLock() throws Exception {
         Job running = job("-r", "/batch", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/batch", 0, "--", "true");
         LockRequest request = LockRequest.ofText("/batch").withReason("site is down");
@@ -567,7 +567,7 @@ class LockScenariosTest {
 
     /** If a takeover gets no answer, the service may still have granted the lock, so the client must release it. */
     @Test
-    void sendsReleaseWhenServerDoesNotAnswerTakeoverRequest() throws Exception {
+    void releasesLockWhenTakeoverGetsNoResponse() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(

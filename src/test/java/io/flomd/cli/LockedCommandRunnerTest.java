@@ -38,7 +38,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void terminatesProcessTreeAndKillsProcessesThatIgnoreSigterm() throws IOException {
+    void killsWholeProcessTreeWhenLockIsLost() throws IOException {
         Path child = dir.resolve("child");
         Path grandchild = dir.resolve("grandchild");
         String script = "echo $$ > " + child + "; sh -c 'trap \"\" TERM; echo $$ > " + grandchild
@@ -59,7 +59,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void killsAllProcessesInMixedKillModeIfCommandIgnoresSigterm() throws IOException {
+    void killsChildProcessesWhenCommandIgnoresSigterm() throws IOException {
         Path child = dir.resolve("child");
         String script = "sleep 600 & echo $! > " + child + "; trap '' TERM; while :; do sleep 0.1; done";
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 1))) {
@@ -91,7 +91,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void keepsCommandRunningAfterLockLossIfOnLostOptionIsContinue() throws IOException {
+    void canKeepCommandRunningAfterLockIsLost() throws IOException {
         Path done = dir.resolve("done");
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(100), new Close())) {
             CommandRun run = CommandRun.at(
@@ -108,7 +108,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void exitsWithLockLostStatusAfterCommandHandlesSigterm() {
+    void reportsLostLockEvenIfCommandExitsCleanly() {
         Path said = dir.resolve("said");
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(300), new Close())) {
             long begin = System.nanoTime();

@@ -40,7 +40,7 @@ class NameHintsTest {
         "_s_invoice[1], _s_invoice[1]",
         "_t_%H:%M[1], _t_%H:%M[1]",
     })
-    void treatsNameAsSingleLockUnlessItMatchesFlomGrammar(String typed, String name) {
+    void convertsUserInputToValidResourceName(String typed, String name) {
         assertThat(UserInputName.mistake(typed)).isNull();
         assertThat(UserInputName.of(typed)).isEqualTo(ResourceName.of(name));
     }
@@ -85,7 +85,7 @@ class NameHintsTest {
 
     @ParameterizedTest
     @CsvSource({"-r --, --", "-r -o0, -o0", "--resource-name -d0, -d0"})
-    void rejectsOptionInPlaceOfName(String options, String refused) {
+    void rejectsLockNameThatLooksLikeAnOption(String options, String refused) {
         List<String> args = new ArrayList<>(List.of(options.split(" ")));
         args.addAll(List.of("echo", "ran"));
         CommandRun run = CommandRun.of(args.toArray(new String[0]));
@@ -104,7 +104,7 @@ class NameHintsTest {
                 "IO.flomd.Server",
                 "a.b.SH",
             })
-    void warnsWhenFileOrHostNameIsParsedAsSet(String set) {
+    void warnsThatDottedNameDefinesSeveralLocks(String set) {
         int elements = set.split("\\.").length;
         assertThat(SetHint.of(set))
                 .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
@@ -117,7 +117,7 @@ class NameHintsTest {
         "emulator-5554.emulator-5556, emulator5554.emulator5556",
         "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
     })
-    void warnsWhenSetLikeNameIsParsedAsSingleLock(String name, String set) {
+    void warnsWhenNameOnlyResemblesAResourceSet(String name, String set) {
         assertThat(SetHint.of(name))
                 .isEqualTo("flom: '" + name
                         + "' is one lock, because elements of a set have only letters and digits; -r " + set
@@ -137,7 +137,7 @@ class NameHintsTest {
                 "192.0.2.1",
                 "/emulator-5554.emulator-5556"
             })
-    void givesNoHintWhenNameCannotBeMistakenForSet(String name) {
+    void givesNoHintForUnambiguousName(String name) {
         assertThat(SetHint.of(name)).isNull();
     }
 

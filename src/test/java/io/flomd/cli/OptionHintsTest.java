@@ -42,7 +42,7 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--take-over=no", "--quiet=false"})
-    void rejectsValueGivenToFlagThatTakesNone(String flag) {
+    void rejectsUnexpectedValueForFlag(String flag) {
         assertThat(CommandRun.of(flag, "job").err()).contains("takes no value");
     }
 
@@ -76,12 +76,12 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-o3600", "-i3600", "-I3600", "--heartbeat=0"})
-    void doesNotWarnAboutUnitlessZeroOrOriginalFlomOptions(String option) {
+    void doesNotWarnWhenTimeUnitIsUnnecessary(String option) {
         assertThat(withoutServer(option).err()).doesNotContain("warning");
     }
 
     @Test
-    void warnsAboutAPathThatLooksLikeASemaphore() {
+    void warnsWhenLockNameOnlyResemblesASemaphore() {
         assertThat(CommandRun.of("-s", "/nonexistent/socket", "-d", "0", "-r", "/teams/red[2]", "--take")
                         .err())
                 .startsWith(

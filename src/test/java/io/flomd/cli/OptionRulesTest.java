@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OptionRulesTest {
     @Test
-    void refusesShutdownOptionWhenCombinedWithCommandToRun() {
+    void rejectsShutdownOptionCombinedWithACommand() {
         try (TestServer server = new TestServer()) {
             CommandRun run = CommandRun.at(server.address().getPort(), "-x", "-r", "/backup", "--", "true");
 

@@ -93,7 +93,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void explainsRequestThatResourceCannotSatisfy() {
+    void explainsWhyLockRequestCannotBeSatisfied() {
         try (TestServer server = new TestServer()) {
             int port = server.address().getPort();
             assertThat(causeAt(port, "-r", "_t_%Y%d[1]", "--", "true"))
@@ -147,7 +147,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void honorsBusyStatusAndQuietOptionsWhenLockIsBusy() {
+    void usesConfiguredExitCodeWhenLockIsBusy() {
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {
@@ -230,7 +230,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void suggestsResourceOptionWhenLockNameIsGivenAsCommand() {
+    void suggestsThatUnknownCommandMayBeALockName() {
         try (TestServer server = new TestServer()) {
             int port = server.address().getPort();
             String missing = "there is no program 'none' in PATH";

@@ -50,7 +50,7 @@ class ServerReactionsTest {
     Path dir;
 
     @TestFactory
-    Stream<DynamicTest> reactsToEachRecordedServerLikeOriginalFlom() throws IOException {
+    Stream<DynamicTest> handlesRecordedServerRepliesLikeOriginalFlom() throws IOException {
         JsonNode recording;
         try (var in = getClass().getResourceAsStream(RECORDING)) {
             recording = JsonMapper.builder().build().readTree(in);

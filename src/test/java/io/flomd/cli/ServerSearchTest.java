@@ -80,7 +80,7 @@ class ServerSearchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--release-key=KEY", "--extend=KEY=1s"})
-    void retriesExtendingOrReleasingLockByKeyUntilServerIsBack(String action) throws Exception {
+    void retriesLeaseOperationsUntilServerIsBack(String action) throws Exception {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 ServerPlace place = new ServerPlace(0)) {
             int port = server.address().getPort();
@@ -100,7 +100,7 @@ class ServerSearchTest {
     }
 
     @Test
-    void startsNoServerWhenReleasingByKey() {
+    void doesNotStartServerToReleaseALock() {
         String key = "--release-key=" + "k".repeat(22);
         CommandRun atSocket = CommandRun.in(dir, Map.of(), key);
         CommandRun atPort = CommandRun.in(
@@ -113,7 +113,7 @@ class ServerSearchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-d 0", "-o 0 --reconnect-timeout=2m", "-o 0"})
-    void doesNotWaitForServerWhenTimeoutOrLifespanIsZero(String options) throws Exception {
+    void failsImmediatelyWhenWaitingForServerIsDisabled(String options) throws Exception {
         String[] words = ("-a 127.0.0.1 -p " + FreePorts.one() + " " + options + " -- true").split(" ");
         CommandRun run =
                 CommandRun.in(dir, Map.of("FLOMD_JAR", dir.resolve("none").toString()), words);

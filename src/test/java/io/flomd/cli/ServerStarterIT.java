@@ -150,7 +150,7 @@ class ServerStarterIT {
     }
 
     @Test
-    void supportsShowAndConsoleOptionsOnAutoStartedServer() throws Exception {
+    void listsLocksOfAutomaticallyStartedServer() throws Exception {
         Path held = dir.resolve("held");
         Path go = dir.resolve("go");
         String command = "echo > " + held + "; while ! test -e " + go + "; do sleep 0.05; done";

@@ -163,7 +163,7 @@ class SettingsReaderTest {
                 "--tcp-keepalive-probes=6 | [Network]/TcpKeepaliveProbes | 7",
                 "--append-trace-file=no | [Trace]/AppendTraceFile | yes",
             })
-    void explicitDefaultValueOverridesConfigurationFile(String args, String key, String fileValue) throws IOException {
+    void optionCanResetConfiguredValueToDefault(String args, String key, String fileValue) throws IOException {
         String section = key.substring(0, key.indexOf('/'));
         Files.writeString(
                 home.resolve(".flom"), section + "\n" + key.substring(key.indexOf('/') + 1) + "=" + fileValue);
@@ -175,7 +175,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void prefersOptionThenExplicitFileThenUserFileThenSystemFile() throws IOException {
+    void mergesSettingsInOrderOfPrecedence() throws IOException {
         Files.writeString(
                 home.resolve("flom.conf"), "[Network]\nDiscoveryAttempts=3\nDiscoveryTTL=3\n[Daemon]\nLifespan=3\n");
         Files.writeString(home.resolve(".flom"), "[Network]\nDiscoveryTTL=4\n[Daemon]\nLifespan=4\n");
@@ -297,7 +297,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void ignoresInvalidEscapeInUnknownOrOverriddenKey() throws IOException {
+    void ignoresInvalidEscapeSequenceInUnusedSetting() throws IOException {
         Files.writeString(
                 home.resolve(".flom"),
                 "[Mine]\nKey=a\\qb\n[Resource]\nTimeout=\\d5\nTimeout=5\n[Daemon]\nLifespan=7\n");
@@ -307,7 +307,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void failsWhenExplicitFileIsMissingOrMalformed() throws IOException {
+    void failsWhenSpecifiedConfigurationFileCannotBeLoaded() throws IOException {
         Path none = home.resolve("none");
         CommandRun missing = run("-c", none.toString());
         assertThat(missing.exitStatus()).isEqualTo(99);

@@ -93,7 +93,7 @@ class ShowCommandTest {
      * address.
      */
     @Test
-    void acceptsUntrustedCertificateOnLoopbackUnlessAccessTokenIsSet(@TempDir Path folder) throws Exception {
+    void requiresTrustedCertificateBeforeSendingToken(@TempDir Path folder) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 TlsIdentity.load(new TestAuthority(folder).files("flomd"))
@@ -121,7 +121,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void filtersByCurrentUserAndHostWhenMineOptionIsGiven() {
+    void canListOnlyLocksOfCurrentUser() {
         CommandRun.of("--show-url", url, "--show", "--mine");
         CommandRun.of("--show-url", url, "--show", "/a", "--mine");
         String user = System.getProperty("user.name") + "@";
@@ -139,7 +139,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void sendsReasonAndEnvironmentTokenWhenReleasingLock() {
+    void sendsReasonAndOperatorTokenWhenRevokingLock() {
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url, "FLOM_TOKEN", "\uFEFFan-operator-token\n");
         CommandRun run = CommandRun.in(home, environment, "--release", "17", "--reason", "it hangs & more");
         assertThat(run).isEqualTo(new CommandRun(0, "{\"released\":17}\n", ""));
@@ -153,7 +153,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void readsUrlFromCommandLineOrConfigurationFileOrEnvironment() throws IOException {
+    void readsServerUrlInOrderOfPrecedence() throws IOException {
         assertThat(CommandRun.in(home, Map.of("FLOM_SHOW_URL", url), "--show").exitStatus())
                 .isZero();
         Files.writeString(home.resolve(".flom"), "[Monitor]\nShowUrl=" + url + "\n");

@@ -52,14 +52,14 @@ class TerminalViewsTest {
     }
 
     @Test
-    void dropsOptionalColumnsBeforeItShortensOthers() throws IOException {
+    void dropsOptionalColumnsOnANarrowTerminal() throws IOException {
         assertThat(table(LOCKS, 80).get(1))
                 .isEqualTo("/production/web  ci@runner7 deploy[4711]  held 3m12s   release 42 of the shop");
         assertThat(table(LOCKS, 53).get(1)).isEqualTo("/prod…on/web  ci@runner7 …  held 3m12s   release 42 …");
     }
 
     @Test
-    void fitsEveryTerminalWidthDespiteWideAndControlCharacters() throws IOException {
+    void neverExceedsTerminalWidth() throws IOException {
         String json = holding(claim("/" + "夜間".repeat(40), "\\u001b[2J 🚀" + "x".repeat(200)));
         for (int width = 1; width < 300; width++) {
             int columns = width;

@@ -54,14 +54,14 @@ class UnlockedFallbackTest {
     @CsvSource(
             delimiter = '|',
             value = {"-r /a | /a,,,", "-r /a -r n[2] --lease | /a,n[2],,", "-r a.b --element=b | a.b,,,b"})
-    void passesResourceNamesButNoFencingTokenWhenCommandRunsUnlocked(String options, String variables) {
+    void omitsFencingTokenWhenRunningWithoutLock(String options, String variables) {
         assertThat(flom(FreePorts.one(), options).exitStatus()).isZero();
         assertThat(result()).hasContent(variables);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"red.green.blue", "_s_invoice[1]"})
-    void doesNotRunUnlockedWhenCommandNeedsServerToAssignElement(String name) {
+    void refusesFallbackWhenCommandNeedsValueFromServer(String name) {
         CommandRun run = flom(FreePorts.one(), "-r " + name);
 
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -71,7 +71,7 @@ class UnlockedFallbackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--lease"})
-    void doesNotRunUnlockedWhileServerIsDraining(String lease) throws Exception {
+    void doesNotRunCommandWhileServerIsDraining(String lease) throws Exception {
         try (TestServer server = server();
                 TestClient holder = server.connect()) {
             int port = server.address().getPort();
@@ -92,7 +92,7 @@ class UnlockedFallbackTest {
     }
 
     @Test
-    void doesNotRunUnlockedIfOnlyHttpPortIsUnreachable() {
+    void refusesFallbackWhenOnlyHttpPortIsUnreachable() {
         try (TestServer server = server();
                 TestClient holder = server.connect()) {
             holder.lock("/job");
@@ -110,7 +110,7 @@ class UnlockedFallbackTest {
      * trace.
      */
     @Test
-    void overridesEveryObserverMethod() {
+    void implementsEveryMethodOfClientObserver() {
         assertThat(UnlockedFallback.class.getDeclaredMethods())
                 .extracting(Method::getName)
                 .containsAll(Stream.of(ClientObserver.class.getMethods())

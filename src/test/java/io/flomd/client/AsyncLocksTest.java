@@ -90,7 +90,7 @@ class AsyncLocksTest extends ClientFixture {
     }
 
     @Test
-    void repeatsWaitingRequestInNewLeaseAfterServerRestart() throws Exception {
+    void resendsPendingRequestAfterServerRestart() throws Exception {
         try (ServerPlace place = new ServerPlace(server.address().getPort());
                 FlomClient client =
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))

@@ -34,7 +34,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesChildWhoseModeOrQuantityExceedsParent(boolean hasLease) throws Exception {
+    void refusesChildLockStrongerThanItsParent(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock reader = client.acquire(PROD.withMode(LockMode.PR));
         HeldLock unit = client.acquire(LockRequest.of("n[5]"));
@@ -92,7 +92,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void treatsChildLockByItsRequestedNameRatherThanItsInternalName(boolean hasLease) throws Exception {
+    void childLockKeepsItsRequestedName(boolean hasLease) throws Exception {
         LockRequest devices = LockRequest.of("red.green.blue");
         HeldLock green = client(true).acquire(devices.withElement("green"));
         HeldLock parent = client(true).acquire(PROD);
@@ -113,7 +113,7 @@ class ChildLocksTest extends ClientFixture {
      * name directly.
      */
     @Test
-    void childLockConflictsWithDirectLockOnItsInternalName() throws Exception {
+    void preventsLockingChildTwiceThroughItsInternalName() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
@@ -126,7 +126,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void keepsChildLockForMinimumHoldTimeAfterParentIsReleased() throws Exception {
+    void releasingParentPreservesMinimumHoldTimeOfChild() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(PROD);
         client.acquire(DB.under(parent).keepFor(Duration.ofHours(1))).release();
@@ -137,7 +137,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void refusesDuplicateChildLockWhenParentIsCompoundLock() throws Exception {
+    void refusesDuplicateChildLock() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(PROD.and(LockRequest.ofText("/stage")));
         client.acquire(DB.under(both).withReason("first"));
@@ -148,7 +148,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void acquiresOrdinaryLockWhenOptionalParentDoesNotHoldResource() throws Exception {
+    void canFallBackToOrdinaryLockOutsideParentPath() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(PROD);
         String key = owner.key().orElseThrow();

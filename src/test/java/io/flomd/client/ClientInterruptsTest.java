@@ -112,7 +112,7 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void lockAndTryLockMethodsSucceedWhileThreadIsInterrupted(String kind) throws Exception {
+    void uninterruptibleLockingIgnoresInterrupts(String kind) throws Exception {
         for (int round = 1; round <= ROUNDS / 10; round++) {
             try (FlomClient client = client(kind);
                     Interrupter interrupter = new Interrupter(Thread.currentThread())) {

@@ -107,7 +107,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void releaseThrowsLockLostWhenLeaseHasExpiredUnnoticed() throws Exception {
+    void releasingLockThrowsWhenLeaseHasExpired() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
             ClientLease lease = ((LeaseLockHandle) lock.handle).lease;
@@ -239,7 +239,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void doesNotRestartAnswerTimeoutWhenLeaseExpires() throws Exception {
+    void doesNotResetResponseTimeoutWhenLeaseExpires() throws Exception {
         Duration limit = Duration.ofSeconds(5);
         try (FlomClient client =
                 new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()))
@@ -257,7 +257,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void notifiesDisconnectedHolderOfLossBeforeAnotherClientGetsLock() throws Exception {
+    void reportsLostLockBeforeAnotherClientAcquiresIt() throws Exception {
         try (FlomClient client = client(SHORT_LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -280,7 +280,7 @@ class ClientLeaseTest {
      * second lock.
      */
     @Test
-    void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws Exception {
+    void immediatelyReportsWhyLockWasLost() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock first = client.acquire(REQUEST);
             HeldLock second = client.acquire(LockRequest.of("s"));
@@ -356,7 +356,7 @@ class ClientLeaseTest {
      * minimum hold time.
      */
     @Test
-    void doesNotResendRequestWithdrawnBetweenAttempts() throws Exception {
+    void doesNotResendCancelledRequest() throws Exception {
         List<String> sent = new CopyOnWriteArrayList<>();
         CountDownLatch withdrawn = new CountDownLatch(1);
         ClientObserver observer = new ClientObserver() {
@@ -421,7 +421,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void retriesDetachingLocksWithBackoffWhenServerIsDown() throws Exception {
+    void backsOffWhenServerFailsDuringLockHandover() throws Exception {
         AtomicInteger changes = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -515,7 +515,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void raisesMaximumHoldTimeWhenMinimumIsLonger() throws Exception {
+    void minimumHoldTimeOverridesShorterMaximum() throws Exception {
         try (FlomClient client = client(LEASE)) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMillis(1500)));
             lock.extend(Duration.ofMillis(2000));
@@ -547,7 +547,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void completesPendingReleaseWhenServerRefusesMinimumHoldTime() throws Exception {
+    void releasesLockEvenIfHoldTimeIsRejected() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -607,7 +607,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void letsAnotherClientReleaseDetachedLocksByKey() throws Exception {
+    void letsAnotherClientReleaseLockWithLeaseKey() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -659,7 +659,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void sendsNoLockRequestToServerWithoutLeases() throws Exception {
+    void failsWhenServerDoesNotSupportLeases() throws Exception {
         try (ScriptedServer old = new ScriptedServer(
                         ScriptedServer.first(ReturnCode.INVALID_RESOURCE_NAME.code()), new ScriptedServer.Close());
                 FlomClient client =

@@ -29,7 +29,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void waitsForAllConnectionsConcurrentlyWhenClientCloses() throws Exception {
+    void closesAllConnectionsInParallel() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(0), new Linger(600_000))) {
             FlomClient client = new FlomClient(
                     settings(server.port()).closeTimeout(Duration.ofSeconds(2)).build());

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ClientSettingsTest {
 
     @Test
-    void requiresPositiveNodeTimeoutAndAllowsZeroReconnectTimeout() {
+    void rejectsInvalidTimeouts() {
         ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1));
         assertThat(settings.build().nodeTimeout()).isEqualTo(Duration.ofSeconds(3));
         assertThat(settings.build().reconnectTimeout()).isEqualTo(Duration.ofMinutes(2));

@@ -57,7 +57,7 @@ class ClientThreadsTest extends ClientFixture {
     }
 
     @Test
-    void opensLeaseOnNextRequestAfterThreadCreationFailed() throws Exception {
+    void recoversAfterThreadCreationFails() throws Exception {
         FlomClient client = client(true);
         assertFailsAtLimit(() -> client.acquire(LockRequest.of("r")));
         client.acquire(LockRequest.of("r").waitingAtMost(Duration.ofSeconds(30)))

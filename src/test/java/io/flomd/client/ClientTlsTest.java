@@ -160,7 +160,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void rejectsCertificateForWrongHostWhenHostNameIsChecked() throws Exception {
+    void hostNameVerificationRejectsCertificateForWrongHost() throws Exception {
         TlsFiles elsewhere = authority.files(
                 certificate -> certificate.subject("CN=" + TestServer.PEER_ID).addSanIpAddress("192.0.2.1"));
         try (TestServer server = TlsTestServer.start(elsewhere, false)) {
@@ -174,7 +174,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void rejectsMachineIdDifferentFromCommonNameWhenPeerIdIsChecked() {
+    void rejectsCertificateIssuedForDifferentMachineId() {
         try (TestServer server = TlsTestServer.start(authority.files("somebody else"), false)) {
             FlomException failure = failure(server, ClientTls.of(good).checkingPeerId());
             assertThat(failure.code()).isEqualTo(ReturnCode.UNIQUE_ID_DOES_NOT_MATCH);
@@ -183,7 +183,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void rejectsCertificateWithoutCommonNameWhenPeerIdIsChecked() {
+    void rejectsCertificateWithoutCommonName() {
         TlsFiles nameless = authority.files(certificate -> certificate.subject("O=nobody"));
         try (TestServer server = TlsTestServer.start(nameless, false)) {
             assertThat(failure(server, ClientTls.of(good).checkingPeerId()).code())
@@ -233,7 +233,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void reportsThatServerRequiresTlsWhenClientConnectsWithoutTls() {
+    void tellsUnencryptedClientThatServerRequiresTls() {
         try (TestServer server = TlsTestServer.start(serverFiles, false)) {
             try (FlomClient client =
                     new FlomClient(settings(server.address().getPort()).build())) {
@@ -250,7 +250,7 @@ class ClientTlsTest {
      * permanent.
      */
     @Test
-    void failsWithoutRetryWhenAllNodesRequireTlsButClientHasNone() {
+    void unencryptedClientFailsFastWhenClusterRequiresTls() {
         try (TestServer one = TlsTestServer.start(serverFiles, false);
                 TestServer other = TlsTestServer.start(serverFiles, false)) {
             ServerAddress both = ServerAddress.tcp(

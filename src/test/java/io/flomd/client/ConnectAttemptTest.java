@@ -256,7 +256,7 @@ class ConnectAttemptTest {
     }
 
     @Test
-    void acceptsHugeDiscoveryTimeoutButRejectsSubMillisecondTimeout() throws Exception {
+    void rejectsDiscoveryTimeoutBelowOneMillisecond() throws Exception {
         String answer =
                 HEADER + "<msg level=\"3\" verb=\"4\" step=\"16\"><network address=\"127.0.0.1\" port=\"7\"/></msg>";
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(answer)))) {

@@ -96,7 +96,7 @@ class ConnectionPoolTest {
     }
 
     @Test
-    void keepsOtherLocksOnConnectionWhenRequestTimesOut() throws Exception {
+    void keepsHeldLocksWhenAnotherRequestTimesOut() throws Exception {
         try (FlomClient other = client()) {
             HeldLock own = acquire("own");
             HeldLock foreign = other.acquire(LockRequest.of("foreign"));
@@ -120,7 +120,7 @@ class ConnectionPoolTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same", "/tree/branch/leaf", "/tree", "_s_q[1]", "_S_q[1]", "_t_%S#ffffff[1]"})
-    void usesSeparateConnectionWhenRequestIsIncompatibleWithHeldLocks(String second) throws Exception {
+    void usesSeparateConnectionForIncompatibleRequest(String second) throws Exception {
         HeldLock plain = acquire("plain");
         HeldLock same = acquire("same");
         HeldLock branch = acquire("/tree/branch");

@@ -165,7 +165,7 @@ class ConnectionTest {
     }
 
     @Test
-    void keepsConnectionOpenWhileUnsolicitedAnswersStayWithinLimit() throws InterruptedException {
+    void toleratesLimitedNumberOfUnsolicitedReplies() throws InterruptedException {
         List<Step> script = new ArrayList<>(List.of(granted(7)));
         for (int i = 0; i < Connection.MAX_UNSOLICITED_ANSWERS; i++) {
             script.add(later(24, 1));
@@ -188,7 +188,7 @@ class ConnectionTest {
     }
 
     @Test
-    void measuresTimeoutOfRetriedRequestFromFirstAttempt() {
+    void doesNotResetTimeoutOnRetry() {
         try (ScriptedServer server = new ScriptedServer(first(1))) {
             Connection connection = new Connector(settings(server), ClientObserver.NONE).connect(new ConnectAttempt());
             long hourAgoNanos = System.nanoTime() - Duration.ofHours(1).toNanos();

@@ -45,7 +45,7 @@ class DeadlockTest extends ClientFixture {
     }
 
     @Test
-    void refusesNestedTaskThatWaitsForOuterTask() throws Exception {
+    void detectsDeadlockBetweenNestedTasks() throws Exception {
         try (FlomClient outer = new FlomClient(settings().task("1.a").build());
                 FlomClient inner = new FlomClient(settings().task("1.a:2.b").build())) {
             outer.acquire(LockRequest.ofText("a"));
@@ -85,7 +85,7 @@ class DeadlockTest extends ClientFixture {
     }
 
     @Test
-    void letsThreadWaitForLockThatAnotherThreadReleases() throws Exception {
+    void reportsNoDeadlockWhenAnotherThreadReleasesLock() throws Exception {
         try (FlomClient client = client(false)) {
             HeldLock held = client.acquire(LockRequest.ofText("/tree"));
             CompletableFuture<Void> release = CompletableFuture.runAsync(() -> {
@@ -102,7 +102,7 @@ class DeadlockTest extends ClientFixture {
      * therefore not a deadlock.
      */
     @Test
-    void reportsNoDeadlockWhenLocksInCycleHaveNoOwnerThread() throws Exception {
+    void skipsDeadlockDetectionForLocksNotOwnedByThreads() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = client(false)) {
             HeldLock a = client.acquire(LockRequest.ofText("a"));

@@ -16,7 +16,7 @@ class DetachedLocksTest extends ClientFixture {
     private static final LockRequest JOB = LockRequest.ofText("/job");
 
     @Test
-    void returnsFalseWhenExtendingOrReleasingRevokedLockByKey() throws Exception {
+    void cannotExtendOrReleaseRevokedLock() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB.and(LockRequest.ofText("/other")));
         String key = owner.leave(Duration.ofHours(1));
@@ -29,7 +29,7 @@ class DetachedLocksTest extends ClientFixture {
     }
 
     @Test
-    void expiresDetachedLockEarlierWhenExtendedWithShorterTime() throws Exception {
+    void canShortenRemainingTimeOfDetachedLock() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB);
         String key = owner.leave(Duration.ofHours(1));

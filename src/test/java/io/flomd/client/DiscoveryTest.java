@@ -41,7 +41,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void sendsSameQueryAsOriginalFlomAndUsesFirstAnswer() {
+    void usesFirstServerThatAnswers() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(ANSWER, answer("127.0.0.2", 1))))) {
             assertThat(find(responder, 2, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
             assertThat(responder.received()).containsExactly(QUERY);
@@ -49,7 +49,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void usesSenderAddressWhenAnswerHasNone() {
+    void fallsBackToSenderAddressWhenAnswerOmitsAddress() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(answer("", 31061))))) {
             assertThat(find(responder, 1, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
         }

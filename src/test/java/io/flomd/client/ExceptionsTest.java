@@ -27,7 +27,7 @@ class ExceptionsTest extends ClientFixture {
     }
 
     @Test
-    void publicConstructorSetsSameReturnCodeAsClientDoes() throws Exception {
+    void publicConstructorDerivesReturnCodeFromReason() throws Exception {
         LockRequest busy = LockRequest.of("busy");
         client(false).acquire(busy);
         FlomClient client = client(false);

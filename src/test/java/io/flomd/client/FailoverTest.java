@@ -102,7 +102,7 @@ class FailoverTest {
     }
 
     @Test
-    void failsOverWithinShortAnswerTimeout() throws Exception {
+    void failsOverBeforeAnswerTimeoutExpires() throws Exception {
         firstPlace.freeze();
         try (FlomClient client = new FlomClient(settings()
                 .answerTimeout(Duration.ofSeconds(6))
@@ -113,7 +113,7 @@ class FailoverTest {
     }
 
     @Test
-    void triesUnresponsiveNodeLastForLaterRequests() throws Exception {
+    void prefersResponsiveNodeAfterFailover() throws Exception {
         firstPlace.freeze();
         try (FlomClient client = new FlomClient(settings()
                 .nodeTimeout(Duration.ofSeconds(2))
@@ -134,7 +134,7 @@ class FailoverTest {
     }
 
     @Test
-    void skipsIdleConnectionsToFrozenNodeAfterFirstTimeout() throws Exception {
+    void avoidsFrozenNodeAfterFirstTimeout() throws Exception {
         try (FlomClient client = client()) {
             HeldLock one = client.acquire(LockRequest.of("a"));
             for (int i = 0; i < 5; i++) {
@@ -218,7 +218,7 @@ class FailoverTest {
      * replace the newer one.
      */
     @Test
-    void retryAfterFailoverDoesNotReplaceNewerRequestInSameGroup() throws Exception {
+    void retriedRequestDoesNotReplaceNewerRequest() throws Exception {
         try (FlomClient client = client();
                 FlomClient other =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", secondPlace.port())))) {
@@ -419,7 +419,7 @@ class FailoverTest {
     }
 
     @Test
-    void retriesBusyLockWhenGrantReplyMayHaveBeenLost() throws Exception {
+    void retriesWhenClientMayAlreadyHoldTheLock() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
                 // The client "itself" has the same process description as "client". Its lock therefore looks like a
@@ -517,7 +517,7 @@ class FailoverTest {
     }
 
     @Test
-    void grantsNonWaitingRequestAfterServerWasReplaced() throws Exception {
+    void acquiresLockImmediatelyAfterServerRestart() throws Exception {
         try (FlomClient client =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", firstPlace.port())));
                 TestServer next = new TestServer()) {

@@ -61,7 +61,7 @@ class FlomClientTest {
     }
 
     @Test
-    void sendsCallingThreadsTraceparentWithAsyncRequest() throws Exception {
+    void propagatesTraceparentToAsyncRequest() throws Exception {
         ThreadLocal<@Nullable String> current = new ThreadLocal<>();
         try (ScriptedServer server = new ScriptedServer(granted(1));
                 FlomClient client = new FlomClient(
@@ -109,7 +109,7 @@ class FlomClientTest {
     /** The original FLoM server closes the connection if a message has 512 bytes or more. */
     @ParameterizedTest
     @CsvSource({"180, 511, true", "181, 445, false"})
-    void omitsTraceparentWhenMessageWouldBeTooLongForOriginalFlom(int letters, int bytes, boolean isTold)
+    void omitsTraceparentWhenMessageWouldBeTooLong(int letters, int bytes, boolean isTold)
             throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client =
@@ -170,7 +170,7 @@ class FlomClientTest {
     }
 
     @Test
-    void tryAcquireReturnsEmptyForBusyLockButThrowsForImpossibleOne() throws InterruptedException {
+    void tryAcquireReturnsEmptyWhenLockIsBusy() throws InterruptedException {
         try (ScriptedServer busy = new ScriptedServer(first(4));
                 ScriptedServer impossible = new ScriptedServer(first(6));
                 FlomClient client = client(busy);
@@ -181,7 +181,7 @@ class FlomClientTest {
     }
 
     @Test
-    void doesNotRestartTimeoutAfterIntermediateAnswer() {
+    void timesOutEvenIfServerKeepsSendingQueueUpdates() {
         Step[] script = {
             first(2),
             new Pause(150),
@@ -317,7 +317,7 @@ class FlomClientTest {
     }
 
     @Test
-    void releaseBlocksUntilTimeoutWhenServerDoesNotCloseConnection() throws InterruptedException {
+    void releaseWaitsForServerToCloseConnection() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new ScriptedServer.Linger(3000));
                 FlomClient client = new FlomClient(
                         settings(server).closeTimeout(Duration.ofMillis(200)).build())) {

@@ -59,7 +59,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void reentrantInterruptibleLockThrowsWhenInterrupted() {
+    void throwsWhenInterruptedThreadReentersLock() {
         Lock lock = client.lock("r");
         lock.lock();
         Thread.currentThread().interrupt();
@@ -94,7 +94,7 @@ class FlomLockTest extends ClientFixture {
 
     /** Leader elections reacquire a lock that they already hold, in order to check that they are still the leader. */
     @Test
-    void holdsReacquiredLockUntilOutermostUnlockCall() {
+    void holdsReacquiredLockUntilLastUnlock() {
         FlomLock lock = client.lock("r");
         lock.lock();
         place.end();
@@ -126,7 +126,7 @@ class FlomLockTest extends ClientFixture {
 
     @ParameterizedTest
     @EnumSource(LockMode.class)
-    void allowsReentryInWeakerModeButNotStronger(LockMode held) {
+    void allowsReentryOnlyInEqualOrWeakerMode(LockMode held) {
         LockRequest request = LockRequest.of("r");
         Lock outer = client.lock(request.withMode(held));
         outer.lock();
@@ -151,7 +151,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void allowsReentryWithFewerUnitsButNotMore() {
+    void rejectsReentryThatNeedsMoreSemaphorePermits() {
         LockRequest request = LockRequest.of("n[5]").withQuantity(3);
         client.lock(request).lock();
         assertThat(client.lock(request.withQuantity(2)).tryLock()).isTrue();
@@ -161,7 +161,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void ignoresLifespanWhenDecidingIfTwoLockObjectsAreOneLock() {
+    void lockEqualityIgnoresTimeSettings() {
         LockRequest request = LockRequest.of("r");
         Lock longer = client.lock(request.keepingUnusedFor(Duration.ofHours(1)));
         Lock plain = client.lock(request.waitingAtMost(LIMIT));
@@ -206,7 +206,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void keepsBridgeMethodsThatReturnJdkLockInterface() throws Exception {
+    void lockMethodsStayBinaryCompatible() throws Exception {
         for (Class<?> parameter : List.of(String.class, LockRequest.class)) {
             assertThat(FlomClient.class.getMethods())
                     .filteredOn(method ->
@@ -282,7 +282,7 @@ class FlomLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"com.example.ReportJob", "nightly.sh", "x[3]", "_s_x[2]", "order-42", "lock:order:42"})
-    void treatsTypicalNamesAsSingleLocks(String name) throws InterruptedException {
+    void acceptsCommonNamingStylesAsLockNames(String name) throws InterruptedException {
         LockRequest reading = LockRequest.ofText(name).withMode(LockMode.PR).notWaiting();
         client.lock(name).lock();
         try (FlomClient other = client()) {

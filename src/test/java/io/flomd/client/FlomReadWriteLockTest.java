@@ -43,7 +43,7 @@ class FlomReadWriteLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void matchesJdkLockForRandomCalls(boolean hasLease) {
+    void behavesLikeJdkReadWriteLock(boolean hasLease) {
         FlomReadWriteLock lock = client(hasLease).readWriteLock("/rw");
         ReentrantReadWriteLock model = new ReentrantReadWriteLock();
         Random random = new Random(7);
@@ -101,7 +101,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void reportsExclusiveLockAsNotHeldWhenThreadHoldsOnlyReadLock() {
+    void readLockDoesNotCountAsExclusiveLock() {
         FlomClient client = client(false);
         client.lock(REQUEST.withMode(LockMode.PR)).lock();
         assertThat(client.lock(REQUEST).isHeld()).isFalse();
@@ -110,7 +110,7 @@ class FlomReadWriteLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void makesParentResourceAvailableAfterUnlockingLostChildLock(boolean hasLease) throws Exception {
+    void unlockingLostChildLockFreesParentResource(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock parent = client.acquire(REQUEST);
         FlomLock child = client.lock(LockRequest.ofText("/rw/child").under(parent));

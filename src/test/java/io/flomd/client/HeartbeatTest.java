@@ -76,7 +76,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void losesRemainingLocksWhenServerHangsAfterOneLockIsReleased() throws Exception {
+    void detectsHungServerAfterReleasingOneOfTwoLocks() throws Exception {
         try (ScriptedServer server =
                         new ScriptedServer(ScriptedServer.granted(1), new Await(), ScriptedServer.granted(2));
                 FlomClient client = new FlomClient(settings(server.port()))) {
@@ -97,7 +97,7 @@ class HeartbeatTest {
      * connection, the client would retry the request on a new connection.
      */
     @Test
-    void losesOtherLocksOnConnectionWhenRequestIsNeverAnswered() throws Exception {
+    void losesHeldLocksWhenServerStopsAnsweringRequests() throws Exception {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.granted(1));
                 FlomClient client =
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", server.port()))

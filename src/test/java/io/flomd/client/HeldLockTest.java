@@ -36,7 +36,7 @@ class HeldLockTest extends ClientFixture {
      * locks.
      */
     @Test
-    void exposesLossDetailsAsSoonAsLockIsNoLongerHeld() throws InterruptedException {
+    void providesDetailsAsSoonAsLockIsLost() throws InterruptedException {
         HeldLock first = client.acquire(LockRequest.of("r"));
         HeldLock single = client.acquire(LockRequest.of("s"));
         HeldLock several = client.acquire(LockRequest.of("t").and(LockRequest.of("u")));

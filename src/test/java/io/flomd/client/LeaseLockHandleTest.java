@@ -41,7 +41,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keepsHeldLocksButWithdrawsWaitingRequestsWhenClientDetaches(boolean isDisconnected) throws Exception {
+    void withdrawsWaitingRequestsWhenClientDetaches(boolean isDisconnected) throws Exception {
         HeldLock busy = other.acquire(REQUEST);
         FlomClient client = new FlomClient(settings(30).build());
         client.acquire(LockRequest.of("left"));
@@ -122,7 +122,7 @@ class LeaseLockHandleTest extends ClientFixture {
      * and repeat the job.
      */
     @Test
-    void honorsMinimumHoldTimeWhenClientIsCutOffRightAfterGrant() throws Exception {
+    void honorsMinimumHoldTimeAfterClientLosesContact() throws Exception {
         ClientObserver cut = new ClientObserver() {
             @Override
             public void onReceived(Object message) {
@@ -174,7 +174,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void expiresLockAfterHoldTimePassedToTryLock() throws Exception {
+    void tryLockWithHoldTimeExpiresAutomatically() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             FlomLock lock = client.lock("r");
             assertThat(lock.tryLock(30_000, 500, TimeUnit.MILLISECONDS)).isTrue();

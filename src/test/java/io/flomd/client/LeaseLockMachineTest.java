@@ -170,7 +170,7 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(State.class)
-    void terminatesFromEveryStateWhenLeaseIsLost(State state) {
+    void reachesTerminalStateWhenLeaseIsLost(State state) {
         reach(state, COMPOUND);
         assertThat(machine.onLeaseLost()).isEqualTo(state == State.HELD);
         assertThat(machine.state())
@@ -187,7 +187,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void releasesRemainingLocksAfterLossAndSendsNothingIfNoneRemain() {
+    void releasesRemainingLocksWhenOneLockIsLost() {
         reach(State.HELD, PLAIN);
         assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
         reach(State.LOST, COMPOUND);
@@ -209,7 +209,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void startsHoldTimeWhenRequestIsSentRatherThanWhenConfirmed() {
+    void measuresHoldTimeFromWhenRequestIsSent() {
         reach(State.QUEUED, PLAIN.holdFor(MINUTE));
         assertThat(result(notification(LeaseAnswer.HELD))).isEqualTo("QUEUED SEND");
         long end = send().nanos() + MINUTE.toNanos();
@@ -221,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void staysQueuedUntilServerRepliesWhenLockIsLostRightAfterGrant() {
+    void waitsForServerReplyBeforeReleasingPartlyLostLocks() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -247,7 +247,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void doesNotResendRefusedHoldTimes() {
+    void doesNotResendHoldTimeThatServerRejected() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         machine.extend(MINUTE, ++now);
         machine.keepFor(MINUTE, ++now);

@@ -55,7 +55,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void withdrawsRequestWhenDependentStageIsCancelledOrTimesOut(boolean hasLease) throws Exception {
+    void withdrawsRequestWhenChainedFutureIsCancelled(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         List<Supplier<CompletableFuture<?>>> chains = List.of(
                 () -> client.acquireAsync(REQUEST),
@@ -89,7 +89,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsRequestQueuedWhenOnlyOneOfTwoDependentStagesIsCancelled() throws Exception {
+    void keepsRequestWhileOneChainedFutureStillWaits() throws Exception {
         FlomClient client = client(true);
         List<Function<CompletableFuture<HeldLock>, CompletableFuture<?>>> receivers = List.of(
                 lock -> lock.thenAccept(this::work),
@@ -107,7 +107,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsLockWhenDependentStageIsCancelledAfterJoin() {
+    void keepsAcquiredLockWhenChainedFutureIsCancelled() {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         HeldLock lock = future.join();
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);
@@ -152,7 +152,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void runAsyncCompletesWithTaskResultOrFailureOrLockLoss(boolean hasLease) throws Exception {
+    void runAsyncCompletesWithOutcomeOfTask(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         assertThat(client.runAsync(REQUEST, HeldLock::isHeld))
                 .succeedsWithin(LIMIT)
@@ -189,7 +189,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void blockedCallbacksDelayNeitherGrantsNorTimeouts(boolean hasLease) throws Exception {
+    void blockedCallbacksDoNotDelayOtherRequests(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         Object gate = new Object();
         AtomicInteger blocked = new AtomicInteger();
@@ -222,7 +222,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void futureThrowsCancellationWhenItsOnlyDependentStageIsCancelled() throws Exception {
+    void cancellingChainedFutureCancelsOriginalFuture() throws Exception {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         await().atMost(LIMIT).until(future::isDone);
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);

@@ -36,7 +36,7 @@ class OversizedRequestTest extends ClientFixture {
     }
 
     @Test
-    void reportsOversizedRequestAsLikelyCauseWhenLeaseConnectionsClose() {
+    void suggestsRequestIsTooLongWhenServerKeepsDisconnecting() {
         assertThat(client(true).acquireAsync(TOO_LONG))
                 .failsWithin(LIMIT)
                 .withThrowableThat()

@@ -123,7 +123,7 @@ class ProxiedNodesIT {
     }
 
     @Test
-    void clientsLoseLocksAndWaitersFailOverWhenNodeFreezes() throws Exception {
+    void waitersFailOverWhenNodeFreezes() throws Exception {
         int frozen = 1;
         try (FlomClient holder = holderAt(0)) {
             long begun = System.nanoTime();

@@ -68,7 +68,7 @@ class RefusalsTest {
     }
 
     @Test
-    void reportsProtocolErrorWhenFollowUpAnswerArrivesFirst() {
+    void reportsProtocolErrorWhenAnswersArriveOutOfOrder() {
         assertFailsWith(ReturnCode.PROTOCOL_ERROR, later(FlomMessage.LockAnswer.LATER, ReturnCode.OK.code()));
     }
 

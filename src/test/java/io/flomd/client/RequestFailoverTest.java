@@ -62,7 +62,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void doublesTimeoutPerServerInNextRound() {
+    void doublesTimeoutAfterAllServersFailToAnswer() {
         RequestFailover failover = sent(REQUEST);
         failover.onNoAnswer("a", 2, BEGIN + seconds(3));
         assertThat(failover.skipped()).containsExactly("a");
@@ -83,7 +83,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void usesOneTimeoutForConnectionAndAnswerOfNonWaitingRequest() {
+    void connectionTimeCountsTowardAnswerTimeout() {
         RequestFailover failover = new RequestFailover(REQUEST.notWaiting(), SETTINGS, CALL);
         assertThat(failover.connectDeadlineNanos(BEGIN)).isEqualTo(BEGIN + seconds(6));
         long connected = BEGIN + seconds(4);
@@ -136,7 +136,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void restartsReconnectTimeoutAfterLongTimeInQueue() {
+    void resetsReconnectTimeoutOnceConnectionIsStable() {
         RequestFailover failover = sent(REQUEST);
         long now = BEGIN;
         for (int restart = 0; restart < 3; restart++) {
@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void recognizesClientAsHolderWhenHolderDescriptionIncludesReason() {
+    void recognizesItselfAsHolderWhenLockHasReasonText() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void doesNotReportLockAsBusyWhenGrantReplyMayHaveBeenLost() {
+    void retriesWhenClientMayAlreadyHoldTheLock() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();

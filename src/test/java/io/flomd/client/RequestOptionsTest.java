@@ -115,14 +115,14 @@ class RequestOptionsTest extends ClientFixture {
     }
 
     @Test
-    void stillIdentifiesHolderProcessWhenLockReasonIsVeryLong() throws Exception {
+    void longReasonTextDoesNotHideHolderName() throws Exception {
         client(false).acquire(DEPLOY.withReason("\u7dca\u6025".repeat(100)));
         assertThat(client(false).holder(DEPLOY).orElseThrow()).contains("@");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void warnsWhenSemaphoreOfSameNameHasAnotherSize(boolean hasLease) throws Exception {
+    void warnsWhenClientsDisagreeOnSemaphoreSize(boolean hasLease) throws Exception {
         HeldLock five = client(hasLease).acquire(LockRequest.of("licences[5]"));
         assertThat(five.warning()).isNull();
         HeldLock four = client(hasLease).acquire(LockRequest.of("licences[4]"));

@@ -44,7 +44,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void holdsNoLockAfterRequestFailsBecauseOneLockIsBusy(boolean hasLease) throws Exception {
+    void holdsNoLocksAfterRequestFails(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         FlomClient client = client(hasLease);
         assertThat(client.tryAcquire(A.and(B).notWaiting())).isEmpty();
@@ -79,7 +79,7 @@ abstract class SeveralLocksContract extends ClientFixture {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void acquiresAllLocksWhenAnotherClientQueuesForParentPath(boolean hasLease) throws Exception {
+    void avoidsDeadlockWithClientWaitingForParentPath(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both = client(hasLease)
                 .acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
@@ -98,7 +98,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void acquiresAllLocksWhenHigherPriorityRequestWaitsForParentPath(boolean hasLease) throws Exception {
+    void avoidsDeadlockWithHigherPriorityWaiter(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both =
                 client(hasLease).acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b")));

@@ -30,7 +30,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reacquiresLockLostWhileWaitingForNextLock(boolean hasLease) throws Exception {
+    void reacquiresLockRevokedBeforeRequestCompletes(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
@@ -91,7 +91,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesBusyLockWhenServerDoesNotSupportParentKeys() throws Exception {
+    void refusesChildLockWhenServerLacksSupport() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(A);
         String key = owner.key().orElseThrow();
@@ -103,7 +103,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesToShortenRemainingTimeOfDetachedLocks() throws Exception {
+    void cannotShortenExpiryTimeOnOldServer() throws Exception {
         FlomClient client = client(true);
         client.acquire(A);
         String key = client.leave(Duration.ofHours(1));

@@ -25,7 +25,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void appliesHoldTimesToAllLocksWhenSetOnCompoundRequest() throws Exception {
+    void holdTimeAppliesToAllLocksInRequest() throws Exception {
         FlomClient client = client(true);
         HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
@@ -58,7 +58,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void replacesWaitingRequestWhenNewerRequestInItsGroupOverlaps(boolean hasLease) throws Exception {
+    void newerRequestReplacesOverlappingRequestInSameGroup(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
                 client(hasLease).acquireAsync(A.and(B).withGroup("main"));
@@ -104,7 +104,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void receivesElementsForAllLocksEvenWhenElementNamesAreLong() throws Exception {
+    void receivesLongElementNamesWithoutTruncation() throws Exception {
         LockRequest sets = LockRequest.of("a" + "x".repeat(399) + ".y");
         for (String first : List.of("b", "c")) {
             sets = sets.and(LockRequest.of(first + "x".repeat(399) + ".y"));
@@ -114,7 +114,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void appliesModePerLockButPriorityGroupAndReasonToAllLocks() {
+    void sharesPriorityButNotModeAmongCombinedLocks() {
         LockRequest both = A.and(B.withPriority(3).withReason("second"))
                 .withMode(LockMode.PR)
                 .withGroup("main");
@@ -171,7 +171,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void appliesHoldTimesToAllLocksWhenSetOnOneLock() throws Exception {
+    void settingHoldTimeOnOneLockAffectsAllLocks() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)));
         HeldLock first = both.parts().get(0);
@@ -183,7 +183,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void downgradesAllLocksWhenRequestExceedsLockLimitPerMessage() throws Exception {
+    void downgradesMoreLocksThanFitInOneMessage() throws Exception {
         LockRequest many = A;
         for (int i = 0; i < SeveralLocks.MAX_PARTS; i++) {
             many = many.and(LockRequest.ofText("/many/" + i));

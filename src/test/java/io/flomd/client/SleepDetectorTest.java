@@ -56,7 +56,7 @@ class SleepDetectorTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reportsNotHeldAfterSystemSleepUntilServerConfirmsLock(boolean hasLease) throws Exception {
+    void revalidatesLockAfterSystemSleep(boolean hasLease) throws Exception {
         try (FlomClient client = client(hasLease)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -72,7 +72,7 @@ class SleepDetectorTest extends ClientFixture {
     }
 
     @Test
-    void reportsNotHeldWhenLockWasLostDuringSystemSleep() throws Exception {
+    void detectsLockLossAfterSystemSleep() throws Exception {
         try (FlomClient client = client(false)) {
             HeldLock lock = client.acquire(REQUEST);
             place.freeze();
@@ -88,7 +88,7 @@ class SleepDetectorTest extends ClientFixture {
      * held at the server.
      */
     @Test
-    void treatsLockAsLostWhenReenteredOfflineAfterSystemSleep() throws Exception {
+    void losesLockWhenServerIsUnreachableAfterSystemSleep() throws Exception {
         try (FlomClient client = client(false);
                 FlomClient other = new FlomClient(ClientSettings.of(
                         new ServerAddress.Tcp("127.0.0.1", server.address().getPort())))) {

@@ -48,7 +48,7 @@ class TextNameTest {
                 "/a/, /%2Fa%2F",
                 "/, /%2F",
             })
-    void mapsArbitraryTextToSingleLevelPath(String text, String name) {
+    void convertsArbitraryTextToValidLockName(String text, String name) {
         assertThat(TextName.of(text).text()).isEqualTo(name);
         assertThat(TextName.of("a\nb\0").text()).isEqualTo("/a%0Ab%00");
     }
@@ -132,7 +132,7 @@ class TextNameTest {
     }
 
     @Test
-    void keepsLongestNameWithinMessageLimitOfOriginalServer() {
+    void longestNameFitsInOneProtocolMessage() {
         FlomMessage.LockRequest longest = new FlomMessage.LockRequest(
                 "5f0c1e2d3b4a59687766554433221100",
                 TextName.of("-".repeat(TextName.MAX_BYTES)).bytesAsText(),

@@ -37,7 +37,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void skipsSemaphoreWhenDowngradingCompoundLock(boolean hasLease) throws Exception {
+    void downgradeLeavesSemaphoreUnchanged(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(WRITE.and(LockRequest.of("a"), LockRequest.of("n[1]")));
 
         lock.downgrade(LockMode.CR);
@@ -50,7 +50,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesDowngradeWhenChildLockHoldsStrongerMode(boolean hasLease) throws Exception {
+    void refusesToDowngradeParentBelowChildLockMode(boolean hasLease) throws Exception {
         HeldLock parent = client(hasLease).acquire(WRITE);
         HeldLock child = client(hasLease).acquire(WRITE.under(parent));
 

@@ -44,7 +44,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void usesWallClockAsFirstTokenWhenTableIsCreated() {
+    void seedsFencingTokensFromWallClock() {
         table.apply(3, start(3));
         assertThat(table.term()).isEqualTo(3);
         table.apply(3, entry(3, 10, open("a", 1)));
@@ -61,7 +61,7 @@ class ClusterStateTest {
      * therefore raises the next token to the wall-clock time, so that no token is issued twice.
      */
     @Test
-    void raisesNextTokenToWallClockWhenNewTermStarts() {
+    void advancesFencingTokenToWallClockAfterElection() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t", "u");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
@@ -89,7 +89,7 @@ class ClusterStateTest {
      * from the recovery.
      */
     @Test
-    void raisesNextTokenOnlyOnceAfterClusterRecovery() {
+    void advancesFencingTokenOnlyOnceAfterClusterRecovery() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
@@ -121,7 +121,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void ignoresEntryProposedInOneTermButCommittedInTheNext() {
+    void ignoresEntryProposedInPreviousTerm() {
         begin();
         byte[] old = entry(1, 1, commands(1, 1, 1, locks(1, 1, "r")));
         table.apply(2, old);
@@ -151,7 +151,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void keepsNodeAliveWhenHeartbeatIsAppliedBeforeExpiration() {
+    void lastMomentHeartbeatKeepsNodeAlive() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE, renew(1, 1), expire(1, 1), expire(2, 1)));
@@ -181,7 +181,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void closesSessionsOfPreviousEpochWhenNodeStartsNewEpoch() {
+    void releasesOldLocksWhenNodeRejoins() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, 2, open("a", 1), open("a", 3)));

@@ -75,7 +75,7 @@ class CommandReplicatorTest {
     }
 
     @Test
-    void newLeaderSendsNoCommandsUntilItsFirstEntryIsApplied() {
+    void newLeaderDefersCommandsUntilItsTermStarts() {
         replicator.pending.begin(1, 1);
         replicator.onLeader(true, 7);
         replicator.onTermStarted(6);
@@ -120,7 +120,7 @@ class CommandReplicatorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void delaysRetryWhenLogRefusesCommands(boolean leads) {
+    void delaysRetryWhenRaftLogRejectsCommands(boolean leads) {
         begin(leads);
         submitCommand();
         result.completeExceptionally(new IllegalStateException("refused"));
@@ -131,7 +131,7 @@ class CommandReplicatorTest {
     }
 
     @Test
-    void limitsSizeOfEntriesAndOfQueuedMessages() {
+    void limitsLogEntrySizeAndQueueSize() {
         begin(true);
         byte[] message = new byte[EntryBatcher.MAX_ENTRY_BYTES / 2];
         int most = EntryBatcher.MAX_WAITING_BYTES / message.length;

@@ -34,7 +34,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void nodeInMajorityKeepsRunningWhenAnotherNodeDiffers() {
+    void keepsNodeRunningWhenItsDigestMatchesMajority() {
         checks.begin(7);
         add("n3", 6);
         add("n1", 5);

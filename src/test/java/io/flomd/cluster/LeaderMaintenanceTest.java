@@ -23,7 +23,7 @@ class LeaderMaintenanceTest {
      * up. The numbers of consistency checks must be unique during that period too.
      */
     @Test
-    void assignsUniqueCheckNumbersEvenIfClockDoesNotAdvance() {
+    void givesEachConsistencyCheckAUniqueId() {
         AtomicLong monotonicNanos = new AtomicLong();
         MemoryLog log = new MemoryLog();
         ClusterSettings settings = new ClusterSettings(

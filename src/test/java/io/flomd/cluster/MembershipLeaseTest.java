@@ -21,7 +21,7 @@ class MembershipLeaseTest {
             new MembershipLease(new SlewingClock(() -> monotonicMicros + jumpMicros, () -> monotonicMicros * 1_000));
 
     @Test
-    void expiresWhen80PercentOfLeaseTimeHasPassedSinceHeartbeat() {
+    void expiresAfter80PercentOfLeaseTime() {
         assertThat(lease.isExpired()).isTrue();
         long sent = lease.beginHeartbeat(LEASE);
         monotonicMicros += 3_999;
@@ -37,7 +37,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void staysUnconfirmedAfterPauseUntilNewHeartbeatIsAcknowledged() {
+    void needsNewHeartbeatAfterPause() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         monotonicMicros++;
         long beforePause = lease.beginHeartbeat(LEASE);
@@ -63,7 +63,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void lateConfirmationOfOlderHeartbeatDoesNotShortenLease() {
+    void lateHeartbeatReplyDoesNotShortenLease() {
         long first = lease.beginHeartbeat(LEASE);
         monotonicMicros += 500;
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
@@ -101,7 +101,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void rejectsLeaseShorterThanTenHeartbeatsOrFourElectionTimeouts() {
+    void rejectsLeaseTimeThatIsTooShort() {
         settings("a", Duration.ofMillis(5_000), Duration.ofMillis(500)).checkElectionTimeout(Duration.ofMillis(1_250));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> settings("a", Duration.ofMillis(4_999), Duration.ofMillis(500)))

@@ -101,7 +101,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void isStalledWhenNoSentCommandIsAppliedWithinTimeout() {
+    void detectsStallWhenCommandsAreNotAppliedInTime() {
         assertThat(stream.isStalled(1_000, 10)).isFalse();
         add(2);
         stream.send(new SnapshotWriter(), 1_000);

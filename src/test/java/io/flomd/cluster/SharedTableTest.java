@@ -64,7 +64,7 @@ class SharedTableTest {
     }
 
     @Test
-    void nodesAdoptLeadersTableBeforeAcceptingClients() {
+    void nodesCopyLockTableFromLeaderBeforeServingClients() {
         apply(2, start(2));
         apply(2, entry(2, 5_000_000, open("a", 2), expire(1, 1)));
         assertThat(others.node("a").epoch).isEqualTo(1);
@@ -100,7 +100,7 @@ class SharedTableTest {
     }
 
     @Test
-    void reportsRequiredFlomdVersionWhenTableLevelIsTooNew() {
+    void reportsRequiredVersionWhenTableFormatIsTooNew() {
         ClusterState table = new ClusterState((command, itsEffects) -> {});
         table.apply(1, start(1));
         SnapshotWriter out = new SnapshotWriter();

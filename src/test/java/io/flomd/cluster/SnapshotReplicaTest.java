@@ -138,7 +138,7 @@ class SnapshotReplicaTest {
      * the shutdown.
      */
     @Test
-    void dropsDigestThatCompletesDuringShutdown() {
+    void discardsDigestResultDuringShutdown() {
         begin();
         add(entry(1, 2, check(9)));
         shadow.catchUp();

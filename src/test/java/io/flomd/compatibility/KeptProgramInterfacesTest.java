@@ -56,7 +56,7 @@ class KeptProgramInterfacesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void commandKeepsReleasedOptionsAndConfigurationKeys(Release release) {
+    void cliOptionsStayBackwardCompatible(Release release) {
         compare(release, "command.txt", Today.command(), (line, released) -> false);
     }
 
@@ -88,7 +88,7 @@ class KeptProgramInterfacesTest {
         "a.Observer.onNew is to be implemented, a.Observer, true",
         "a.New.run is to be implemented, a.Observer, false"
     })
-    void newEnumConstantsSubtypesAndAbstractMethodsCountAsBreaking(String line, String released, boolean breaks) {
+    void detectsApiAdditionsThatBreakCallers(String line, String released, boolean breaks) {
         assertThat(breaksCallers(line, Set.of(released))).isEqualTo(breaks);
     }
 

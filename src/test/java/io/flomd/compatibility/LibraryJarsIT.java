@@ -35,7 +35,7 @@ class LibraryJarsIT {
     }
 
     @Test
-    void libraryJarsContainAllApiTypesAndNoUnknownPackage() throws Exception {
+    void libraryJarsContainEntirePublicApi() throws Exception {
         Set<String> types = typesOf("flomd-client", "flomd-spring-boot-starter", "flomd-spring-boot-test");
         assertThat(types)
                 .containsAll(Today.libraries().stream()

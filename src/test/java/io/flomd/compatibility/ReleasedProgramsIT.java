@@ -47,7 +47,7 @@ class ReleasedProgramsIT {
 
     @ParameterizedTest
     @MethodSource("programs")
-    void programWrittenForEarlierReleaseStillPrintsSameOutput(Program program)
+    void programBuiltForOldReleaseStillWorks(Program program)
             throws IOException, InterruptedException {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100))) {
             Process process = new ProcessBuilder(

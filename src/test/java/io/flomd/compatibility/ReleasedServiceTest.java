@@ -87,7 +87,7 @@ class ReleasedServiceTest {
      * arguments.
      */
     @Test
-    void releasedCommandLinesKeepTheirExitStatusAndOutput() throws IOException, InterruptedException {
+    void cliOutputStaysBackwardCompatible() throws IOException, InterruptedException {
         Set<String> today = new LinkedHashSet<>();
         ServerAddress address = new ServerAddress.Tcp("127.0.0.1", locks.getPort());
         try (FlomClient holder = new FlomClient(ClientSettings.of(address))) {

@@ -24,7 +24,7 @@ class AccessRulesConfigurationTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
-    void logsAndCountsDeniedRequestsByRuleIndex(CapturedOutput output) throws Exception {
+    void countsDeniedRequestsPerRule(CapturedOutput output) throws Exception {
         AccessControl access = control("--flom.access.rules[0]=allow resource=a*", "--flom.access.rules[1]=deny");
         assertThat(counted("flom.access.refused", "1")).isZero();
         assertThat(access.allows(lock("ab"))).isTrue();
@@ -66,7 +66,7 @@ class AccessRulesConfigurationTest {
     }
 
     @Test
-    void failsStartupWithRuleIndexWhenRuleIsInvalid(CapturedOutput output) {
+    void reportsWhichRuleIsInvalidAtStartup(CapturedOutput output) {
         assertThatThrownBy(() -> StartTest.start(
                         "--flom.access.rules[0]=deny what=shutdown", "--flom.access.rules[1]=allow from=host\u001b[2J"))
                 .isNotNull();

@@ -88,7 +88,7 @@ class ClusterPropertiesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"127.something.example", "127.0.0.1.example:28017", "localhost.example", "10.0.0.1", "[::2]"})
-    void requiresSecretForRemoteMembersEvenIfTheirNamesResembleLoopback(String host) {
+    void requiresSecretWhenHostOnlyLooksLikeLoopback(String host) {
         assertThatThrownBy(() -> withoutSecret(host, "").check())
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.cluster.secret is empty");
@@ -120,7 +120,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void listsOffendingSettingsInErrorWhenMemberListIsMissing() {
+    void errorListsClusterSettingsThatRequireMembers() {
         assertThatThrownBy(() ->
                         withoutMembers("n1", "/data", "hard-to-guess-0815").check())
                 .isInstanceOf(StartException.class)

@@ -145,7 +145,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void bindsFlomConfValuesToThePropertiesRecords() throws IOException {
+    void bindsConfigFileValuesToSpringProperties() throws IOException {
         try (ConfigurableApplicationContext context =
                 Bound.run("--flom.config-file=" + file("flom.conf", ALL_SECTIONS))) {
             assertThat(context.getBean(FlomProperties.Daemon.class))
@@ -182,7 +182,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void prefersArgumentsThenEnvironmentThenYamlThenFlomConf() throws IOException {
+    void appliesConfigurationSourcesInPrecedenceOrder() throws IOException {
         String conf = file("flom.conf", """
                 [Network]
                 TcpKeepaliveTime=101
@@ -208,7 +208,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void explicitYamlValueOverridesFlomConfEvenIfItEqualsTheDefault() throws IOException {
+    void explicitYamlValueOverridesFlomConfFile() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\n");
         String yml = location("flom:\n  daemon:\n    unicast-port: 28015\n");
         try (ConfigurableApplicationContext context = Bound.run(yml, "--flom.config-file=" + conf)) {
@@ -218,7 +218,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void uneditedValuesInCopyOfDefaultYamlDoNotOverrideFlomConf() throws IOException {
+    void copiedYamlDefaultsDoNotOverrideFlomConfFile() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\nMulticastPort=29001\n");
         String copy;
         try (InputStream in = FlomKey.class.getResourceAsStream("/application.yml")) {

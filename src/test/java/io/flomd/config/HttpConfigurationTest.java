@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
 class HttpConfigurationTest {
     @ParameterizedTest
     @CsvSource({"node-1.example, 200", "NODE-1.example:8080, 200", "node-2.example, 421"})
-    void nodeAcceptsItsMemberAddressAsHostHeader(String host, int status) {
+    void acceptsNodeAddressInHostHeader(String host, int status) {
         Meters meters = new Meters(new SimpleMeterRegistry());
         BrowserSecurityFilter filter = new HttpConfiguration()
                 .browserSecurityFilter(

@@ -55,7 +55,7 @@ class HttpResponsesTest {
     }
 
     @Test
-    void escapesOperatorSuppliedReasonExactlyOnceInTheLog(CapturedOutput output) throws Exception {
+    void doesNotDoubleEscapeUserInputInLog(CapturedOutput output) throws Exception {
         String lease = ask("POST", "/api/v1/lease").body().replaceFirst(".*\"session\":\"([^\"]*)\".*", "$1");
         assertThat(ask("DELETE", "/api/v1/sessions/" + lease + "?reason=turned%E2%80%AEround")
                         .statusCode())

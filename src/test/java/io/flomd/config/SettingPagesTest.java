@@ -94,7 +94,7 @@ class SettingPagesTest {
     }
 
     @Test
-    void packagedApplicationYmlListsExactlyTheDeclaredDefaults() throws IOException {
+    void packagedYamlMatchesDefaultsInCode() throws IOException {
         Map<String, String> listed = new TreeMap<>();
         MapPropertySource source = (MapPropertySource) new YamlPropertySourceLoader()
                 .load("yml", new ClassPathResource("application.yml"))

@@ -129,7 +129,7 @@ class SettingsFileTest {
     }
 
     @Test
-    void honoursExtensionHintForFileWithoutExtension() throws IOException {
+    void readsExtensionlessFileWhenFormatIsSpecified() throws IOException {
         Path file = Files.writeString(folder.resolve("settings"), "flom:\n  daemon:\n    unicast-port: 20560\n");
         try (ConfigurableApplicationContext context =
                 Bound.run("--spring.config.additional-location=" + file + "[.yml]")) {
@@ -153,7 +153,7 @@ class SettingsFileTest {
      * preserve Windows line endings.
      */
     @Test
-    void stripsWhitespaceAroundValuesExceptTheClusterSecret() throws IOException {
+    void trimsAllValuesExceptClusterSecret() throws IOException {
         Map<String, Object> variables = Map.of(
                 "FLOM_DAEMON_SOCKET_NAME", "/run/flomd/socket\r", "FLOM_SERVER_SHUTDOWN_FROM", "::1 , 127.0.0.1\r");
         Path file = Files.writeString(
@@ -342,7 +342,7 @@ class SettingsFileTest {
     }
 
     @Test
-    void acceptsLookalikeKeysThatLackTheFlomPrefix() throws IOException {
+    void allowsUnrelatedKeysOutsideFlomPrefix() throws IOException {
         String text = """
                 server: {port: 1}
                 access: {rules: deny}

@@ -220,7 +220,7 @@ class StartTest {
     }
 
     @Test
-    void exitsWhenIdleForConfiguredLifespan() {
+    void exitsAfterIdleTimeout() {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.daemon.lifespan=300")) {
             await().atMost(Duration.ofSeconds(60)).until(() -> !context.isActive());
         }

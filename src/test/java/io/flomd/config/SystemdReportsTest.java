@@ -37,7 +37,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void reportsReadyAfterAMinuteWhenStillWaitingForPeers() {
+    void signalsReadinessAfterOneMinuteEvenWithoutPeers() {
         status = of("waits for n2");
         reports.report(Duration.ZERO);
         reports.report(SystemdReports.MAX_START.minusNanos(1));
@@ -50,7 +50,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void extendsStopTimeoutByConfiguredTimePlusThirtySeconds() {
+    void asksSystemdForMoreTimeToStop() {
         reports.end();
         reports.end();
         reports.report(SHORTLY);

@@ -28,7 +28,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-201")
-    void malformedMessageClosesOnlyItsConnectionAndReleasesItsLocks() {
+    void malformedMessageDisconnectsOnlyItsSender() {
         Peer holder = peer();
         Peer offender = peer();
         Peer waiter = peer();
@@ -43,7 +43,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-202")
-    void includesServerPeerIdInFirstAnswerToEachRequest() {
+    void includesServerIdInInitialAnswer() {
         Peer peer = peer();
         for (String name : new String[] {"first", "second"}) {
             peer.client.send(Peer.request(name, Peer.EX));
@@ -69,7 +69,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-204")
-    void tellsWaiterItIsQueuedWhenMissingResourceIsCreatedAndLocked() {
+    void queuesWaiterBehindClientThatCreatesResource() {
         Peer waiter = peer();
         Peer creator = peer();
         assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
@@ -81,7 +81,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-205")
-    void refusesWaiterWhenResourceIsCreatedWithTooFewUnits() {
+    void refusesWaiterWhenNewSemaphoreIsTooSmall() {
         Peer waiter = peer();
         assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);
@@ -140,7 +140,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-210")
-    void closesConnectionWhenFirstRequestIsForInvalidOrMissingResource() {
+    void closesConnectionWhenFirstRequestIsInvalid() {
         for (String request : new String[] {
             Peer.request("no-name", Peer.EX), Peer.request("missing", "mode=5"), Peer.request("_t_%d[1]", Peer.EX)
         }) {
@@ -156,7 +156,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-211")
-    void keepsConnectionOpenAfterBusyAnswerAndSubsequentRefusals() {
+    void keepsConnectionOpenAfterLockWasBusy() {
         Peer holder = peer();
         holder.lock("open");
         Peer peer = peer();
@@ -212,7 +212,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-215")
-    void cancelsRequestAwaitingCreationOnUnlock() {
+    void unlockCancelsPendingRequestForMissingResource() {
         Peer waiter = peer();
         assertThat(waiter.ask("never", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         waiter.release("never");
@@ -222,7 +222,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-216")
-    void replacesPendingRequestWhenClientAsksAgainForMissingResource() {
+    void keepsOnlyLatestRequestForMissingResource() {
         Peer waiter = peer();
         assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -233,7 +233,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-217")
-    void closesConnectionWhenClientSendsServerMessageOrPing() {
+    void closesConnectionOnUnexpectedMessageType() {
         String[] messages = {
             Peer.message(1, 16, "<answer rc=\"0\"/>"),
             Peer.message(1, 24, "<answer rc=\"0\"/>"),
@@ -267,7 +267,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-219")
-    void acceptsGracefulShutdownAsFirstMessageAndClosesConnection() {
+    void acceptsShutdownRequestOnNewConnection() {
         TestServer server = ownServer(LockLimits.INITIAL);
         assertThat(peer(server).say(QUIESCE)).isEqualTo(Peer.END);
         await().atMost(PATIENCE).until(() -> server.seen.contains("shut down in order"));

@@ -21,7 +21,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-701")
-    void treatsPathsThatShareFirstSegmentAsOneResource() {
+    void treatsPathsWithCommonRootAsOneResource() {
         Peer peer = peer();
         assertThat(peer.lock("/a701/x")).isEqualTo(GRANTED);
         assertThat(peer.ask("/a701/y", "mode=5 create=0")).isEqualTo(GRANTED);
@@ -80,7 +80,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-706")
-    void queuesPathRequestUntilTopLevelResourceIsCreated() {
+    void queuesRequestUntilRootPathIsCreated() {
         Peer waiter = peer();
         Peer blocked = peer();
         assertThat(waiter.ask("/w/x", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -92,7 +92,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-707")
-    void pathLevelMayContainAnyByteExceptSlashBackslashNewlineAndNul() {
+    void rejectsOnlyReservedCharactersInPath() {
         String message = Peer.request("NAME", Peer.EX);
         // The name consists of the bytes "/", 0xFF and 0xFE, which are not valid UTF-8.
         assertThat(peer().say(message.replace(TestClient.base64("NAME"), "L//+")))
@@ -105,7 +105,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-708")
-    void doesNotCountGrantOnSiblingPathAsOvertakingWaiter() {
+    void fairnessLimitIgnoresGrantsOnSiblingPaths() {
         peer().ask("/o/a", PR);
         Peer writer = peer();
         assertThat(writer.lock("/o/a")).isEqualTo(ENQUEUED);

@@ -70,7 +70,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-351")
-    void returnsExistingLockWhenRequestNumberIsRepeated() {
+    void returnsExistingLockForDuplicateRequest() {
         Peer peer = leased("a351");
         assertThat(peer.say(lock(7, "a351", Peer.EX))).isEqualTo(GRANTED + " held 7");
         assertThat(peer.last().token()).isNull();
@@ -147,7 +147,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-356")
-    void leaseOutlivesItsConnectionAndCanBeSharedByConnections() {
+    void leaseOutlivesItsConnection() {
         Peer first = leased("a356");
         first.say(lock(1, "a356", Peer.EX));
         Peer second = peer();
@@ -193,7 +193,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-360")
-    void grantsOutOfOrderRequestIfItsNumberWasNeverUsed() {
+    void grantsRequestThatArrivesOutOfOrder() {
         Peer peer = leased("a360");
         for (int number = 2; number <= 66; number++) {
             assertThat(peer.say(Peer.unlock(number, "a360"))).isEqualTo(OK + " released " + number);

@@ -121,7 +121,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-111")
-    void rejectsUnlockAttributeInLockRequestAndViceVersa() {
+    void rejectsAttributeThatBelongsToAnotherMessageType() {
         malformed(
                 START + "<resource name=\"YQ==\" mode=\"0\" create=\"1\" rollback=\"0\"/></msg>", "unexpected_content");
         for (String attribute : new String[] {"mode", "wait", "quantity", "create", "lifespan"}) {
@@ -231,7 +231,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-122")
-    void treatsPeerIdAsOptionalPlainText() {
+    void acceptsMessageWithOrWithoutPeerId() {
         accepted(START + "<resource name=\"YQ==\" mode=\"0\" create=\"1\"/></msg>");
         accepted(START + "<session/><resource name=\"YQ==\" mode=\"0\" create=\"1\"/></msg>");
         Peer peer = peer();

@@ -90,7 +90,7 @@ class NameRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-305")
-    void numberInBracketsMustFitIn31Bits() {
+    void rejectsSemaphoreSizeAboveMaxInt() {
         assertThat(peer().lock("n[2147483647]")).isEqualTo(GRANTED);
         assertThat(peer().lock("n[2147483648]")).isEqualTo(INVALID_NAME);
         assertThat(peer().lock("_s_n[4294967297]")).isEqualTo(INVALID_NAME);

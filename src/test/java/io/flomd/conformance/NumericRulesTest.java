@@ -23,7 +23,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-502")
-    void refusesRequestButCreatesResourceWhenQuantityExceedsTotal() {
+    void refusesQuantityAboveSemaphoreCapacity() {
         assertThat(peer().ask("b[5]", "wait=1 create=1 quantity=6")).isEqualTo(IMPOSSIBLE);
         assertThat(peer().ask("b[5]", "quantity=5")).isEqualTo(GRANTED);
         assertThat(peer().ask("zero[0]", "wait=1 create=1 quantity=1")).isEqualTo(IMPOSSIBLE);

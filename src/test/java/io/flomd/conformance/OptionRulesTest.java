@@ -50,7 +50,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-361")
-    void ignoresOptionsUnlessResourceNameStartsWithPlusSign() {
+    void requestOptionsRequirePlusPrefixOnResourceName() {
         Peer peer = user(server());
         assertThat(peer.ask("+a361", Peer.EX)).isEqualTo(INVALID_NAME);
         assertThat(peer.ask("+a361", Peer.EX + " priority=9 group=g reason=why"))
@@ -134,7 +134,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-367")
-    void grantsSeveralElementsOrSpecificElementWhenRequested() {
+    void letsClientChooseElementsFromResourceSet() {
         Peer peer = peer();
         assertThat(peer.ask("+a367.b.c", "wait=1 quantity=2 create=1 priority=0"))
                 .isEqualTo(GRANTED + " a367 b");
@@ -167,7 +167,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-366")
-    void warnsWhenRequestedPoolDiffersFromHeldPoolOnlyInSize() {
+    void warnsWhenClientsDisagreeOnPoolSize() {
         Peer holder = peer();
         assertThat(send(holder, "a366[2]", Peer.EX + PROCESS)).doesNotContain("warning");
         Peer peer = peer();

@@ -29,13 +29,13 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-312")
-    void refusesMissingResourceWhenRequestMayNeitherCreateNorWait() {
+    void refusesNonWaitingRequestForMissingResource() {
         assertThat(peer().ask("c312", "mode=5 create=0 wait=0")).isEqualTo(CANNOT_WAIT);
     }
 
     @Test
     @Rule("LK-313")
-    void servesResourceCreatorBeforeClientsThatWaitedForCreation() {
+    void grantsNewResourceToItsCreatorFirst() {
         List<Peer> waiters = List.of(peer(), peer(), peer(), peer());
         for (Peer waiter : waiters) {
             assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -93,7 +93,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-317")
-    void doesNotExpireResourceWhileConnectionStillRefersToIt() {
+    void keepsResourceAliveWhileClientUsesIt() {
         Peer peer = peer();
         Peer other = peer();
         peer.lock("held317");
@@ -123,7 +123,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-319")
-    void queuesOrRefusesConflictingRequestDependingOnWaitFlag() {
+    void queuesConflictingRequestOnlyIfWaitFlagIsSet() {
         peer().lock("q319");
         assertThat(peer().lock("q319")).isEqualTo(ENQUEUED);
         assertThat(peer().tryLock("q319")).isEqualTo(BUSY);

@@ -37,7 +37,7 @@ class RuleCatalogTest {
     }
 
     @Test
-    void differencesPageListsExactlyTheRulesThatDifferFromFlom() throws IOException {
+    void documentationListsEveryDifferenceFromOriginalFlom() throws IOException {
         Set<String> marked = new TreeSet<>();
         rules().forEach((id, text) -> {
             if (text.contains(DIFFERS)) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SequenceRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-801")
-    void numberInBracketsLimitsConcurrentHolders() {
+    void limitsConcurrentHoldersToSequenceCapacity() {
         assertThat(peer().lock("_s_a[2]")).isEqualTo(GRANTED + " 1");
         assertThat(peer().lock("_s_a[2]")).isEqualTo(GRANTED + " 2");
         assertThat(peer().tryLock("_s_a[2]")).isEqualTo(BUSY);

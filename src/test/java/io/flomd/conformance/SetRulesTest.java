@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SetRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-601")
-    void eachLockTakesOneElementUntilNoneIsFree() {
+    void givesEachHolderADifferentElement() {
         assertThat(peer().lock("red.blue")).isEqualTo(GRANTED + " red");
         assertThat(peer().lock("red.blue")).isEqualTo(GRANTED + " blue");
         assertThat(peer().tryLock("red.blue")).isEqualTo(BUSY);
@@ -22,7 +22,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-602")
-    void startsSearchForFreeElementOnePositionLaterAfterEachGrant() {
+    void searchesForFreeElementInRoundRobinOrder() {
         Peer kept = peer();
         Peer peer = peer();
         assertThat(kept.lock("a.b.c")).isEqualTo(GRANTED + " a");
@@ -60,7 +60,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-605")
-    void refusesSetWithElementTooLongForAnswer() {
+    void rejectsElementNameThatIsTooLong() {
         String longest = "e".repeat(400);
         assertThat(peer().lock("a." + longest)).isEqualTo(GRANTED + " a");
         assertThat(peer().lock("a." + longest)).isEqualTo(GRANTED + " " + longest);

@@ -67,7 +67,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-903")
-    void issuesOneTimestampPerSmallestTimeUnitOfTheFormat() {
+    void formatDeterminesTimestampResolution() {
         buckets("%s#ffffff", 1);
         buckets("%s#fff", 1000);
         buckets("%s#f", 100_000);
@@ -80,7 +80,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-904")
-    void numberInBracketsLimitsConcurrentHolders() {
+    void limitsConcurrentHoldersToResourceCapacity() {
         Peer one = peer();
         assertThat(one.lock("_t_%s[1]")).startsWith(GRANTED + " ");
         pass(10 * SECOND);
@@ -116,7 +116,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-906")
-    void waiterIsGrantedAtNextIntervalAfterRelease() {
+    void waiterGetsNextTimestampAfterLockIsReleased() {
         Peer holder = peer();
         Peer waiter = peer();
         nowMicros.set(micros("2026-07-05T06:07:08.100000Z"));
@@ -131,7 +131,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-907")
-    void refusesFormatThatChangesLessOftenThanHourly() {
+    void rejectsTimestampFormatCoarserThanOneHour() {
         for (String name : new String[] {"_t_%d[1]", "_t_S[1]", "_t_%Y%m%d[1]", "_t_#[1]"}) {
             Peer peer = peer();
             assertThat(peer.lock(name)).as(name).isEqualTo(INVALID_NAME);
@@ -141,7 +141,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-913")
-    void refusesFormatWhoseElementCouldBeTooLongForAnswer() {
+    void rejectsFormatThatProducesOverlongTimestamps() {
         assertThat(peer().lock("_t_%S" + "x".repeat(390) + "[1]")).startsWith(GRANTED + " ");
         for (String format : new String[] {"%S" + "x".repeat(400), "%S".repeat(65)}) {
             Peer peer = peer();
@@ -152,7 +152,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-908")
-    void neverIssuesSameElementTwiceWhileResourceExists() {
+    void neverIssuesSameTimestampTwiceWhileResourceExists() {
         Peer peer = peer();
         List<String> elements = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
@@ -223,7 +223,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-912")
-    void causesNeitherDuplicatesNorDelaysWhenClockJumps() {
+    void keepsIssuingUniqueTimestampsWhenClockJumps() {
         AtomicLong monotonicMicros = new AtomicLong();
         SlewingClock steady =
                 new SlewingClock(nowMicros::get, () -> TimeUnit.MICROSECONDS.toNanos(monotonicMicros.get()));
@@ -244,7 +244,7 @@ class TimestampRulesTest extends ServerUnderTest {
     }
 
     @Test
-    void issuesNoDuplicateWhenTableTimeIsSetBack() {
+    void issuesNoDuplicateWhenClockIsSetBack() {
         Peer peer = peer();
         nowMicros.addAndGet(HOUR);
         String first = peer.lock("_t_%F%T[9]");

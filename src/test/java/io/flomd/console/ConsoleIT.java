@@ -61,7 +61,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void grantsLockToFirstListedWaiterWhenOperatorReleasesIt() {
+    void nextWaiterGetsLockAfterOperatorReleasesIt() {
         RunningProcess holder = service().hold("ended");
         RunningProcess next = service().ask("ended");
         Page page = browser().open();
@@ -92,7 +92,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void showsAndRevokesLeasesAndLocksRetainedAfterRelease() throws Exception {
+    void operatorCanViewAndRevokeLeases() throws Exception {
         String secret = UUID.randomUUID().toString();
         service().lease(secret, "PUT", "/locks/1", "ttl=2h&name=nightly&resource=/leased");
         service().lease(secret, "PUT", "/locks/2", "resource=/kept&keep=3h");
@@ -131,7 +131,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void signsInWithTokenFromLinkAndRemovesItFromUrl() {
+    void signsInWithTokenFromUrl() {
         Page page = browser().open();
         page.navigate(service().page("#token=no-token-of-this-service"));
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is nobody's");

@@ -40,7 +40,7 @@ class ExplanationsIT extends ConsoleFixture {
     }
 
     @Test
-    void showsSharedHoldersAndPreviewsTheirRevocation() throws Exception {
+    void listsAllHoldersOfSharedLock() throws Exception {
         String writer = "ops@bastion.example.com rebuild-search-index.sh[4]";
         LockSession first = ask("batch@worker1 report.py[1]", "/shared-reports", LockMode.PR, 0, "part <b>1</b>");
         LockSession second = ask("batch@worker2 report.py[2]", "/shared-reports", LockMode.PR, 0, "part 2");
@@ -120,7 +120,7 @@ class ExplanationsIT extends ConsoleFixture {
     }
 
     @Test
-    void labelsChildLocksAndLocksRequestedTogether() throws Exception {
+    void showsHowLocksAreRelated() throws Exception {
         String key = UUID.randomUUID().toString();
         String job = UUID.randomUUID().toString();
         String both = UUID.randomUUID().toString();

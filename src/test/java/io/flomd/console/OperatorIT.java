@@ -124,7 +124,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void showsOnlyHoldersThatBlockThePath() {
+    void showsOnlyHoldersOfSelectedPath() {
         for (int customer = 1000; customer < 1010; customer++) {
             service().client("shop@app1 java[" + customer + "]", "/tree/customers/" + customer);
         }

@@ -32,7 +32,7 @@ class OutageIT extends ConsoleFixture {
     private static final int SILENCE = 5_000;
 
     @Test
-    void showsOutageAndKeepsRowsWhenServerDoesNotAnswer() throws IOException {
+    void showsLastKnownStateDuringOutage() throws IOException {
         service().client("anna@web1 backup.sh[4711]", "/outage");
         try (FaultyProxy proxy = new FaultyProxy(service().port())) {
             Page page = browser().open();
@@ -90,7 +90,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void showsLoadingInsteadOfEmptyListWhileResultsAreIncomplete() {
+    void showsLoadingIndicatorUntilResultsAreComplete() {
         AtomicBoolean complete = new AtomicBoolean();
         Page page = browser().open();
         page.route("**/api/v1/resources?*", route -> {
@@ -112,7 +112,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void marksLockListOfLargeSessionAsIncomplete() {
+    void warnsWhenLockListIsTruncated() {
         LockSession session = service().holdMany(600);
         service().client("anna@web1 first.sh[1]", "zone");
         ServiceWithClients.acquire(session, "zone");
@@ -124,7 +124,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void showsNoticeInsteadOfWaitersWhenResourceHasTooManyHolders() {
+    void hidesWaitersWhenResourceHasTooManyHolders() {
         for (int i = 0; i < 600; i++) {
             service().client("job@web" + i + " job.sh[" + i + "]", "many[600]");
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how the responder starts, fails to start, and stops. */
 class DiscoveryLifecycleTest {
     @Test
-    void statusShowsGroupPortAndInterfacesWhileStarted() throws Exception {
+    void statusShowsMulticastGroupWhileRunning() throws Exception {
         TestResponder.Settings settings = TestResponder.settings().withInterface(TestResponder.loopbackName());
         try (TestResponder server = new TestResponder(settings)) {
             ServiceStatus.Discovery stopped = server.responder.status();

@@ -31,7 +31,7 @@ class DiscoveryMetersTest {
 
     @ParameterizedTest
     @EnumSource(value = Outcome.class, names = "ANSWERED")
-    void incrementsLimitCounterWhenDatagramRateLimitIsReached(Outcome outcome) {
+    void countsDatagramRateLimitHits(Outcome outcome) {
         discovery.readLimitReached();
         discovery.datagram(outcome);
         assertThat(limit("max-datagrams-per-second")).isEqualTo(1);

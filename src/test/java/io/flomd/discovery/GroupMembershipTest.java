@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void joinsNewInterfacesAndLeavesRemovedOnes(boolean epoll) throws Exception {
+    void updatesGroupMembershipWhenInterfacesChange(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
@@ -53,7 +53,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void reportsWhyJoiningOnInterfaceFailed(boolean epoll) throws Exception {
+    void namesInterfaceThatFailedToJoinGroup(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         InetSocketAddress group = new InetSocketAddress("239.255.0.1", 0);

@@ -35,7 +35,7 @@ class QueryHandlerTest {
     private @Nullable Throwable fault;
 
     @Test
-    void ignoresDeniedQueryWithoutCountingItTowardsLimit() throws Exception {
+    void deniedQueryDoesNotCountTowardsRateLimit() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withReplies(1, 1), OWN);
         query(channel, REFUSED);
@@ -63,7 +63,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void repliesToRemoteClientWithConfiguredAdvertisedAddress() throws Exception {
+    void advertisesConfiguredAddressToRemoteClient() throws Exception {
         EmbeddedChannel channel = channel(OWN, "127.0.0.1");
         query(channel, OTHER);
         DatagramPacket reply = channel.readOutbound();
@@ -141,7 +141,7 @@ class QueryHandlerTest {
      * for the excess.
      */
     @Test
-    void extendsReadPauseWhenDatagramLimitIsExceeded() throws Exception {
+    void pausesLongerWhenMoreDatagramsArriveThanAllowed() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -157,7 +157,7 @@ class QueryHandlerTest {
      * At a limit of 1,600 datagrams per second, the burst size is 160. After that, one batch of 16 is read every 10 ms.
      */
     @Test
-    void pausesReadingUntilRateLimitAllowsFullBatchOfDatagrams() throws Exception {
+    void resumesReadingOnceRateLimitAllowsFullBatch() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1600), OWN);
         query(channel, 144);

@@ -45,7 +45,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void consumesNoQuotaWhenPerClientOrTotalLimitRefusesQuery() throws Exception {
+    void refusedQueryConsumesNoQuota() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(2, 1, START);
         assertThat(limiter.allows(source(1), START)).isTrue();
         assertThat(limiter.allows(source(1), START)).as("limit of the source").isFalse();

@@ -23,7 +23,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void refillsAtItsRateUpToBurstSize() {
+    void refillsGraduallyUntilBucketIsFull() {
         spend(5, START);
         assertThat(limit.allows(START + 10 * MILLI - 1)).isFalse();
         assertThat(limit.allows(START + 10 * MILLI)).isTrue();
@@ -37,7 +37,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void waitsLongerAfterLimitIsExceeded() {
+    void overspendingDelaysTheNextToken() {
         spend(8, START);
         assertThat(limit.nanosUntil(1, START)).isEqualTo(40 * MILLI);
     }

@@ -18,7 +18,7 @@ class JobFileTest {
     }
 
     @Test
-    void splitsExecStartIntoArgumentsWithoutShell() {
+    void splitsSystemdCommandIntoArguments() {
         assertThat(JobFile.commands("[Service]\nType=oneshot\nExecStart=/bin/job -r 'a b' \"c\" %%H $$1\n"))
                 .singleElement()
                 .asString()

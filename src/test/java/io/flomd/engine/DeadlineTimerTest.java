@@ -36,7 +36,7 @@ class DeadlineTimerTest {
     }
 
     @Test
-    void keepsEarlierDeadlineWhenTwoAreSetConcurrently() throws InterruptedException {
+    void keepsSoonestDeadlineWhenThreadsRace() throws InterruptedException {
         AtomicLong nowMicros = new AtomicLong();
         AtomicReference<DeadlineTimer> timer = new AtomicReference<>();
         Thread other = new Thread(() -> timer.get().set(3_600_000_000L));

@@ -118,7 +118,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     }
 
     @Test
-    void detectsDeadlockFormedWhenWaiterReachesOvertakingLimit() {
+    void detectsDeadlockCausedByFairQueueing() {
         ask("late", "z", LockMode.EX);
         ask("holder", "x", LockMode.CR);
         ask("other", "x", LockMode.CW);
@@ -141,7 +141,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
      */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void detectsDeadlockWhenWaitingConnectionIsGrantedAnotherLock(int maxPossible) {
+    void detectsDeadlockThatFormsWhenLockIsGranted(int maxPossible) {
         candidates = new DeadlockCandidates(watch, engine, DeadlockDetector.Action.END, this, maxPossible);
         ask("before", null, "x", LockMode.EX);
         ask("two", null, "y", LockMode.EX);

@@ -31,7 +31,7 @@ class DeadlockDetectorTest {
 
     /** Use {@code -Dseeds=10000} for a longer run. */
     @Test
-    void refusesNoRequestWhenThreadsLockInSameOrder() {
+    void findsNoDeadlockWhenLockOrderIsConsistent() {
         Seeds.checkEach(RUNS, random -> {
             boolean areTasksTold = random.nextInt(4) > 0;
             LockingThreads threads = new LockingThreads(
@@ -62,7 +62,7 @@ class DeadlockDetectorTest {
      * reports the cycle.
      */
     @Test
-    void reportsButDoesNotResolveDeadlockWhenRequestsHaveNoTaskId() {
+    void leavesDeadlockUnresolvedWhenTaskIdsAreMissing() {
         LockingThreads threads = new LockingThreads(new Random(1), 8, 1, false, (process, thread) -> null);
         threads.run(Duration.ofSeconds(30));
         assertThat(threads.ended).isEmpty();

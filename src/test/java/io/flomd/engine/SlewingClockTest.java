@@ -37,7 +37,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void movesForwardButNeverBackwardWhenAdvancedExplicitly() {
+    void canBeMovedForwardButNotBackward() {
         long before = clock.nowMicros();
         clock.advanceTo(before - 1);
         assertThat(clock.nowMicros()).isEqualTo(before);
@@ -58,7 +58,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void slewsInsteadOfJumpingWhenWallClockIsSlightlyAhead() {
+    void catchesUpGraduallyWhenWallClockIsAhead() {
         wallErrorMicros = HOUR;
         requirePace(1_000, 1_100_000);
     }
@@ -86,7 +86,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void slowsDownWhenWallClockIsCorrectedAfterForwardJump() {
+    void slowsDownWhenFastWallClockIsCorrected() {
         wallErrorMicros = 24 * HOUR;
         for (int i = 0; i < 61; i++) {
             pass(SECOND);
@@ -98,7 +98,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void speedStaysCloseToMonotonicClockBetweenAnyTwoReadings() {
+    void staysWithinTenPercentOfRealClockSpeed() {
         Seeds.checkEach(200, random -> {
             wallErrorMicros = 0;
             SlewingClock any = clock();

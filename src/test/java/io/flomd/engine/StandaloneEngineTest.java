@@ -58,7 +58,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void defersCommandThatIsSubmittedWhileEffectsAreDelivered() {
+    void defersCommandsSubmittedFromCallback() {
         AtomicReference<LockSession> self = new AtomicReference<>();
         LockSession holder = open("holder");
         holder.acquire(request(R, LockMode.EX));
@@ -179,7 +179,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void assignsSessionNumbersPerNodeAndCommandNumbersPerSession() {
+    void numbersSessionsAndCommandsSequentially() {
         LockSession first = open("first");
         LockSession second = open("second");
         assertThat(first.id()).isEqualTo(new SessionId(NODE, 1));
@@ -200,7 +200,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void reportsRequestOptionsAsUnsupportedWhileLockTableIsNotUpgraded() {
+    void rejectsNewLockOptionsUntilUpgradeIsComplete() {
         AcquireRequest plain = request(ResourceName.of("a.b"), LockMode.EX);
         AcquireRequest urgent = plain.with(new AcquireOptions(1, null, null, null, false));
         AcquireRequest both = new AcquireRequest(plain.resource(), LockMode.EX, 2, true, true, 0);

@@ -33,7 +33,7 @@ class FlomConfTest {
     }
 
     @Test
-    void mergesRepeatedSectionsAndUsesLastValueOfRepeatedKey() throws FlomConfException {
+    void usesLastValueWhenKeyIsRepeated() throws FlomConfException {
         FlomConf conf = parse("[Daemon]\nUnicastPort=1\n[Trace]\n[Daemon]\nUnicastPort=2\nLifespan=3\n");
         assertThat(conf.integer(FlomConfKey.UNICAST_PORT)).isEqualTo(2);
         assertThat(conf.integer(FlomConfKey.DAEMON_LIFESPAN)).isEqualTo(3);
@@ -100,7 +100,7 @@ class FlomConfTest {
     }
 
     @Test
-    void ignoresInvalidEscapeInUnknownOrOverriddenKey() throws FlomConfException {
+    void ignoresInvalidEscapeSequenceInUnusedValue() throws FlomConfException {
         assertThat(parse("[Resource]\nName=a\\b\nName=c\n[Mine]\nKey=a\\b").text(FlomConfKey.RESOURCE_NAME))
                 .isEqualTo("c");
     }

@@ -68,7 +68,7 @@ public abstract class FuzzHarness {
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void survivesIntactTruncatedAndCorruptedCorpusInputs() throws Exception {
+    void survivesRandomlyDamagedInputs() throws Exception {
         Random random = new Random(4711);
         for (byte[] input : corpus()) {
             run(input);

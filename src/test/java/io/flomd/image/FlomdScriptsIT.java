@@ -59,7 +59,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void startsWithClassArchiveAndReportsReadinessAndHealth() throws IOException {
+    void startedServiceBecomesReadyAndHealthy() throws IOException {
         int port = FreePorts.one();
         Path socket = working.resolve("notify");
         List<String> where = List.of("SERVER_PORT=" + port, "JAVA_OPTS=" + ONE_COMPILER, "NOTIFY_SOCKET=" + socket);

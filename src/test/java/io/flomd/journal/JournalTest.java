@@ -85,7 +85,7 @@ class JournalTest {
     }
 
     @Test
-    void reportsStartOfCompleteHistoryAfterOldEventsAreDropped() {
+    void marksHistoryAsIncompleteWhenEventsAreDropped() {
         lock("old");
         journal.read();
         assertThat(journal.history(ResourceName.of("old")).completeSinceMicros())
@@ -140,7 +140,7 @@ class JournalTest {
     }
 
     @Test
-    void quantileOverestimatesByAtMostOneQuarter() {
+    void estimatesPercentilesWithinAbout25Percent() {
         for (long micros : new long[] {0, 1, 3, 4, 5, 7, 8, 1_000, 123_456, 987_654_321, Long.MAX_VALUE / 4}) {
             WaitTimeHistogram times = new WaitTimeHistogram();
             times.add(micros);

@@ -15,7 +15,7 @@ class RecentByNameTest {
             new RecentByName<Long>(CAPACITY, 10, time -> time, 0, () -> {}, () -> dropped++).skippingWhenOverloaded();
 
     @Test
-    void storesItemUntilAWholeCapacityWasEvictedInOneWindow() {
+    void storesNewItemsWhileEvictionRateIsBelowLimit() {
         addToDistinctNames(2 * CAPACITY - 1);
 
         times.add(QUIET, NOW + 1);
@@ -24,7 +24,7 @@ class RecentByNameTest {
     }
 
     @Test
-    void dropsAndReportsItemsForTheRestOfAnOverloadedWindow() {
+    void dropsNewItemsWhileOverloaded() {
         addToDistinctNames(2 * CAPACITY);
 
         times.add(QUIET, NOW + 1);
@@ -36,7 +36,7 @@ class RecentByNameTest {
     }
 
     @Test
-    void keepsItemOfQuietNameWhileOneBusyNameGetsManyItems() {
+    void busyResourceDoesNotCrowdOutOtherResources() {
         for (int i = 0; i < 10 * CAPACITY; i++) {
             times.add(ResourceName.of("busy"), NOW);
         }

@@ -98,7 +98,7 @@ class TimelineTest {
     }
 
     @Test
-    void keepsNightlyJobSpanWhenManyShortLocksFillTimeline() {
+    void shortLocksDoNotEvictLongLocksFromTimeline() {
         run("/cron/nightly", 60 * SECOND);
         for (int i = 0; i < MAX_SPANS; i++) {
             run("/cron/minutely", 2 * SECOND);
@@ -113,7 +113,7 @@ class TimelineTest {
     }
 
     @Test
-    void reportsStartOfCompleteTimelineAfterOldSpansAreDropped() {
+    void marksTimelineAsIncompleteWhenSpansAreDropped() {
         for (int i = 0; i < Timelines.MAX_PER_NAME; i++) {
             run("/busy", SECOND);
         }
@@ -192,7 +192,7 @@ class TimelineTest {
     }
 
     @Test
-    void evictsRequestsOfLeastRecentlyActiveSessionAtLimit() {
+    void evictsOldestRequestWhenLimitIsExceeded() {
         AtomicInteger evictions = new AtomicInteger();
         OpenRequests requests = new OpenRequests(evictions::incrementAndGet);
         OpenRequests.Request request = new OpenRequests.Request(request("a", true, "why"), 0);

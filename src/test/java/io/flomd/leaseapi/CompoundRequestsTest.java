@@ -48,7 +48,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void returnsSameLocksWhenRequestIsRepeatedWithNamesReordered() {
+    void returnsSameLocksWhenRetryReordersNames() {
         Answer held = put(first, Long.MAX_VALUE, "resource=/b&resource=x.y.z&resource=/a&reason=both");
 
         JsonNode locks = held.body().get("locks");
@@ -77,7 +77,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void releasesAcquiredLocksOnTimeoutEvenIfClientStopsPolling() {
+    void releasesAcquiredLocksWhenRequestTimesOut() {
         put(second, 1, "resource=/b");
 
         put(first, 1, "resource=/a&resource=/b&wait=100ms&poll=0&keep=1h");
@@ -86,7 +86,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void keepsRemainingLocksOfRequestWhenOneLockIsTakenOver() {
+    void keepsRemainingLocksWhenOperatorTakesOverOneLock() {
         String both = "resource=/a&resource=/b";
         put(first, 1, both);
 
@@ -117,7 +117,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void revokesNothingWhenTakeoverCannotGetAllLocks() {
+    void failedTakeoverRevokesNoLocks() {
         put(first, 1, "resource=/a");
 
         Answer refused = server.askAsOperator(
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void namesCompetingClientWhenRequestIsBlockedOrReplaced() {
+    void tellsBlockedClientWhoHoldsTheLock() {
         put(first, 1, "resource=/b&name=worker-1&reason=task-4711");
         String both = "resource=/a&resource=/b";
         String waiting = both + "&wait=1h&poll=0&group=g";
@@ -196,7 +196,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void shortensLeaseTtlOnNewRequestButNotOnRetry() {
+    void retriedRequestDoesNotShortenLease() {
         put(first, 1, "resource=/a");
 
         assertThat(text(server.askLease(first, "POST", "", "ttl=1h"), "/ttlMillis"))

@@ -171,7 +171,7 @@ class LeaseParametersTest {
     }
 
     @Test
-    void acceptsOpenLeaseRequestWithoutSecretHeader() throws IOException, InterruptedException {
+    void treatsLeaseSecretHeaderAsOptional() throws IOException, InterruptedException {
         assertThat(server.ask("POST", "/lease", new byte[0]).body().asBoolean()).isFalse();
         assertThat(server.ask("POST", "/lease", new byte[0], "Flom-Lease", SECRET)
                         .body()

@@ -45,7 +45,7 @@ class LeaseResourcesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"shop.tasks.sync", "nightly.sh", "plain", "a[3]", "/b[3]", "/data/", " ", "_s_n[1]", "100% \n"})
-    void resolvesNameLikeJavaClientWhenKindParameterIsLock(String text) {
+    void resolvesLockNamesLikeTheJavaClient(String text) {
         String secret = UUID.randomUUID().toString();
         assertThat(warning(put(secret, text, "kind=lock"))).isEmpty();
         assertThat(server.askLease(secret, "GET", "", "").body().findValuesAsString("resource"))
@@ -54,7 +54,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void warnsWhenDottedNameIsImplicitlyTreatedAsSet() {
+    void warnsWhenNameWithDotsBecomesResourceSet() {
         for (String options : new String[] {"", "quantity=1", "", "wait=1m&poll=0"}) {
             assertThat(warning(put("main.main1.func1", options)))
                     .startsWith("'main.main1.func1' is a set of 3 elements")
@@ -64,7 +64,7 @@ class LeaseResourcesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kind=set", "element=four", "quantity=2"})
-    void omitsWarningAboutResourceSetWhenCallerAsksForOne(String options) {
+    void doesNotWarnWhenResourceSetIsRequestedExplicitly(String options) {
         assertThat(warning(put("one.two.three.four.five.six.seven", options))).isEmpty();
     }
 
@@ -76,7 +76,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void returnsTwoWarningsWhenDottedNameOverlapsSetInUse() {
+    void warnsWhenTwoResourceSetsOverlap() {
         put("cam1.cam2.cam3", "kind=set");
         assertThat(warning(put("cam1.cam2.cam3.cam4", ""))).contains("is a set of 4", "is another pool");
     }

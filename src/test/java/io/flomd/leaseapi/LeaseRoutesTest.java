@@ -74,7 +74,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void grantsLockToPollingClientAfterTcpClientReleasesIt() throws Exception {
+    void grantsLockToHttpWaiterWhenTcpClientReleases() throws Exception {
         String secret = UUID.randomUUID().toString();
         try (FlomClient client = server.client()) {
             HeldLock held = client.acquire(LockRequest.of("/wait"));
@@ -200,7 +200,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void releasesLockAfterDurationGivenInHoldOrKeepParameter() {
+    void releasesLockWhenRequestedDurationExpires() {
         String secret = UUID.randomUUID().toString();
         Answer held = server.askLease(secret, "PUT", "/locks/1", "ttl=1m&resource=/times&hold=300ms&keep=200ms");
         assertThat(held.body().get("endsInMillis").asLong()).isBetween(1L, 300L);
@@ -249,7 +249,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void refusesLeaseAboveLimitAndNamesTheSetting() {
+    void refusesLeaseWhenLimitIsReached() {
         try (ApiServer small = new ApiServer()) {
             for (int i = 0; i < ApiServer.MAX_LEASES_OF_SOURCE; i++) {
                 String secret = UUID.randomUUID().toString();

@@ -68,7 +68,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void newRequestReplacesWaitingRequestsOfItsGroup() {
+    void newRequestReplacesWaiterInSameGroup() {
         put(anna, "resource=/group");
         put(ben, "resource=/group&wait=1h&poll=0&group=main&reason=build+1");
         put(carl, "resource=/group&wait=1h&poll=0&group=main&reason=build+2");
@@ -84,7 +84,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void grantsSpecificElementOrSeveralElementsOfSet() {
+    void grantsRequestedElementsFromResourceSet() {
         assertThat(put(anna, "resource=red.green.blue&element=green")
                         .body()
                         .get("elements")
@@ -156,7 +156,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesToConvertWaitingRequestIntoTakeover() {
+    void refusesTakeoverWhenRequestNumberIsInUse() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");

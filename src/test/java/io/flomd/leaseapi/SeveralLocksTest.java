@@ -73,7 +73,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void grantsAllLocksUnderOneRequestNumber() {
+    void grantsSeveralLocksInOneRequest() {
         Answer held = put(anna, 7, "resource=/b&resource=x.y.z&resource=/a&reason=both");
         assertThat(held.status()).as(held.body().toString()).isEqualTo(200);
         JsonNode locks = held.body().get("locks");
@@ -189,7 +189,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void failsWaitingRequestWhenAcquiredLockIsRevoked() {
+    void failsPartlyGrantedRequestWhenLockIsRevoked() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&wait=1h"));
@@ -261,7 +261,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void drainingServerCompletesRequestThatHasStarted() {
+    void completesPendingRequestWhileServerDrains() {
         try (ApiServer ending = new ApiServer(LockTable.LEVEL_3)) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             ending.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/a");
@@ -274,7 +274,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void completesWaitingRequestAfterTableIsUpgraded() {
+    void waitingRequestSurvivesLockTableUpgrade() {
         try (ApiServer upgraded = new ApiServer(LockTable.LEVEL_3)) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             upgraded.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/b");
@@ -307,7 +307,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void grantsAlternatingSingleLockAndMultiLockRequests() {
+    void allowsClientToAlternateBetweenOneAndTwoLocks() {
         for (int number = 1; number < 400; number++) {
             String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
             assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);
@@ -316,7 +316,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void recognizesRetryOfGrantedRequestAfterManyNewerRequests() {
+    void acceptsRetryAfterManyNewerRequests() {
         put(anna, 2, "resource=/a&resource=/b");
         for (String single : List.of("/b", "/z")) {
             assertThat(put(anna, 2, "resource=" + single).body().get("type").asString())
@@ -342,7 +342,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void enforcesMaximumLockCountAndMaximumRequestNumber() {
+    void limitsNumberOfLocksPerRequest() {
         String most = IntStream.range(0, Compound.MAX_PARTS)
                 .mapToObj(i -> "resource=/most" + i)
                 .collect(Collectors.joining("&"));

@@ -133,7 +133,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void advertisesAddressPerNetworkWhenServerIsOnTwoNetworks() {
+    void advertisesReachableAddressOnEachNetwork() {
         Switch left = networks.network("left");
         Switch right = networks.network("right");
         Host server = networks.host("server");

@@ -36,13 +36,13 @@ class LockHistoryTest {
     }
 
     @Test
-    void allowsOverlappingHoldsIfFirstHolderWasOnFrozenNode() {
+    void allowsTwoHoldersWhenNodeWasFrozen() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 7, 9, 20)))
                 .isEmpty();
     }
 
     @Test
-    void reportsDuplicateOrDecreasingTokenEvenIfNodeWasFrozen() {
+    void reportsNonIncreasingTokensDespiteFrozenNode() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 5, 12, 20)))
                 .hasSize(1);
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 4, 12, 20)))

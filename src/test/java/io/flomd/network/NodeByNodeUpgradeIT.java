@@ -97,7 +97,7 @@ class NodeByNodeUpgradeIT {
     }
 
     @Test
-    void allowsRollbackUntilAllNodesEnableNewLockTableVersion() throws InterruptedException {
+    void allowsRollbackUntilUpgradeIsFinalized() throws InterruptedException {
         startNodes(present);
         next = OtherBuilds.changed("next-release", NextRelease.VERSION, NextRelease.CHANGES);
         for (int i = 1; i < ROUNDS; i++) {

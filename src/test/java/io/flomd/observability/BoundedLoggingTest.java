@@ -183,7 +183,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void limitsWarningsOfOneKindPerSecond() {
+    void limitsRateOfRepeatedWarnings() {
         try (BoundedLogging logging = limit(1000, 3)) {
             for (int i = 0; i < 3; i++) {
                 log.warn("{} is bad", i);
@@ -207,7 +207,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void limitsEachClientAddressToQuarterOfLogRate() {
+    void limitsLogRatePerClientAddress() {
         try (BoundedLogging logging = limit(1000, 8)) {
             log.warn("{} is bad", "192.0.2.7:1");
             log.warn("{} is bad", "192.0.2.7:2");
@@ -235,7 +235,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void skipsPerClientLimitWhenMessageNamesNoClient() {
+    void exemptsGeneralMessagesFromPerClientLimit() {
         try (BoundedLogging logging = limit(1000, 8)) {
             for (int i = 0; i < 8; i++) {
                 log.warn("Cannot join {} on {}", "239.255.0.1", "pod" + i);
@@ -245,7 +245,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void appliesOneRateLimitPerLoggerWhenMessagesHaveNoArguments() {
+    void limitsRateOfMessagesWithoutPlaceholders() {
         try (BoundedLogging logging = limit(1000, 3)) {
             for (int i = 0; i < 10; i++) {
                 log.warn("bad: " + i);

@@ -38,7 +38,7 @@ class LeaseEndMetersTest {
     private final LeaseEndMeters ends = new LeaseEndMeters(meters);
 
     @Test
-    void reportsLeaseAsVanishedWhenItExpiresWhileHoldingLocks(CapturedOutput log) {
+    void reportsVanishedClientWhenLeaseExpiresHoldingLocks(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 0);
         acquire(ANNA, 2, "/report", 0);
@@ -54,7 +54,7 @@ class LeaseEndMetersTest {
     }
 
     @Test
-    void reportsNoVanishedClientWhenLockIsMeantToOutliveLease(CapturedOutput log) {
+    void doesNotWarnWhenLockIntentionallyOutlivesLease(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 60 * SECOND);
         pass(30);

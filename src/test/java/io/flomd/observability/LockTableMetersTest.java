@@ -129,7 +129,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void countsRequestAsWaiterWhileItWaitsForResourceCreation() {
+    void countsClientsWaitingForResourceCreation() {
         acquire(ANNE, "n[2]", LockMode.EX, 2, true, false);
         acquire(BERT, "a", LockMode.PR, 0, true, false);
         assertThat(requests("numeric", "EX", "awaits-creation")).isEqualTo(1);

@@ -89,7 +89,7 @@ class LockTracesTest {
     }
 
     @Test
-    void addsSpansForWaitingAndHoldingToClientTrace() throws InterruptedException {
+    void addsLockSpansToClientTrace() throws InterruptedException {
         HeldLock lock = client.acquire(LockRequest.of("invoices").withMode(LockMode.PW));
         long token = lock.token().orElseThrow();
         lock.release();
@@ -180,7 +180,7 @@ class LockTracesTest {
     }
 
     @Test
-    void tracesHeldLockAsLostWhenSessionEnds() throws InterruptedException {
+    void recordsLockAsLostWhenSessionEnds() throws InterruptedException {
         HeldLock lock = acquire("a");
         awaitStopped(1);
         traces.onSessionEnded(holder());

@@ -49,7 +49,7 @@ class MeterNamesAndHealthTest {
     }
 
     @Test
-    void healthIsDownWhenDiscoveryHasNotJoinedItsGroup() {
+    void reportsUnhealthyWhenMulticastGroupIsNotJoined() {
         Health up = health(status(List.of("lo", "eth0"), true));
         assertThat(up.getStatus()).isEqualTo(Status.UP);
         assertThat(up.getDetails())

@@ -44,7 +44,7 @@ class ClockComparisonTest {
      * clock that is ahead does lasting harm.
      */
     @Test
-    void prefersLeaderWhoseClockIsBehindWhenOnlyTwoNodesAreUp() {
+    void prefersSlowerClockWhenTwoNodesDisagree() {
         ClockComparison earlier = new ClockComparison(3, Map.of("n2", DAY));
         assertThat(earlier.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
         assertThat(problem(earlier)).isNull();

@@ -58,7 +58,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void neitherRejoinsNorBootstrapsAfterLosingItsDisk() {
+    void nodeStaysOutOfClusterAfterLosingItsDisk() {
         AtomicInteger lost = new AtomicInteger();
         Seeds.checkEach(SEEDS, random -> {
             Nodes cluster = new Nodes(random.nextBoolean() ? 3 : 5, random, 0.02);
@@ -110,7 +110,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void marksMemberAsRemovedWhenClusterRecoveryExcludedIt() {
+    void marksOldMemberAsRemovedAfterClusterRecovery() {
         NodeRecord own = member("n1@01");
         NodeAddress survivor = new NodeAddress("n2@22", "host2:28016");
         NodeRecord twiceRecovered =
@@ -129,7 +129,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void resumesLogFromEarlierReleaseOnlyAfterMajorityIsUpgraded() {
+    void resumesOldLogOnlyAfterMajorityIsUpgraded() {
         NodeRecord own = NodeRecord.of(Utf8.encode("format=1\nnode=n1\nstate=MEMBER\ncluster=" + CLUSTER + "\n"));
         NodeRecord foreign =
                 NodeRecord.empty("n3").prepared(new UUID(7, 8), List.of()).member();

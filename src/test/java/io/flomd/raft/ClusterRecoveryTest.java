@@ -95,7 +95,7 @@ class ClusterRecoveryTest {
      * without revoking the leases from its backup.
      */
     @Test
-    void retriesSingleNodeRecoveryAfterFailedStart() throws Exception {
+    void retriesRecoveryAfterStartupFails() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");
             UUID before = nodes.log("n1").disk().cluster();
@@ -185,7 +185,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void nodeWithoutMajorityReportsItsLastLogEntry() throws Exception {
+    void isolatedNodeReportsItsLastLogIndex() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");

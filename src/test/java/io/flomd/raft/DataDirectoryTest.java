@@ -62,7 +62,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void memberFromEarlierReleaseKeepsItsIdAndFileFormat() throws IOException {
+    void keepsMemberIdAfterUpgrade() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             new LogFolder(root.resolve("n1/raft/" + NodeRecord.logOf(cluster))).create();
@@ -156,7 +156,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void migratesLogFromEarlierReleaseOnlyWhenNodeBecomesMember() throws IOException {
+    void migratesOldLogOnlyWhenNodeJoinsCluster() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             Path earlierLog = root.resolve("n1/log/" + cluster);

@@ -121,7 +121,7 @@ class LogRecoveryTest {
      * earlier sectors are on disk.
      */
     @Test
-    void reportsDamageWhenUnwrittenSectorPrecedesLastRecord() throws IOException {
+    void reportsDamageWhenLogHasGap() throws IOException {
         WrittenLog log = new WrittenLog(3, 2_000, 3_000, 2_000);
         for (int from = SECTOR_BYTES; from + SECTOR_BYTES <= log.last(); from += SECTOR_BYTES) {
             int at = from < log.offsets[1] ? log.offsets[0] : log.offsets[1];
@@ -146,7 +146,7 @@ class LogRecoveryTest {
      * written.
      */
     @Test
-    void doesNotMistakeFlippedBitInLastRecordForTornWrite() {
+    void distinguishesFlippedBitFromTornWrite() {
         for (int seed = 0; seed < 600; seed++) {
             WrittenLog log = new WrittenLog(seed, 300, 190);
             boolean endsWithZero = log.bytes[log.end() - 1] == 0;

@@ -100,7 +100,7 @@ class MembershipChangesTest {
      * during that time.
      */
     @Test
-    void abortsAddingNodeWhenItLosesItsDiskWhileJoining() throws Exception {
+    void abortsJoinWhenNewNodeLosesItsDisk() throws Exception {
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
         AtomicReference<NodeHandshake> answer = new AtomicReference<>(empty);
         UnaryOperator<byte[]> joinAndLoseDisk = leader -> {

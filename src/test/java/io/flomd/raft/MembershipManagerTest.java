@@ -54,7 +54,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void refusesToAddNodeWhileLeaderIsConfiguredAsSoleMember() throws Exception {
+    void refusesNewNodeWhileLeaderHasSingleNodeConfiguration() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
@@ -70,7 +70,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void wipedNodeDoesNotBootstrapWhenItsFormerClusterContactsIt() throws Exception {
+    void wipedNodeDoesNotStartSecondCluster() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             grow(nodes);
             nodes.stop("n1");
@@ -108,7 +108,7 @@ class MembershipManagerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void replacesMemberWhenNodeWithItsNameIsAddedAtNewAddress(boolean isLost) throws Exception {
+    void replacesMemberWhenNewNodeHasSameName(boolean isLost) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");

@@ -75,7 +75,7 @@ class RatisStateMachineTest {
     }
 
     @Test
-    void doesNotDeadlockWhenLeadershipIsLostDuringFirstProposal() throws Exception {
+    void doesNotDeadlockWhenNewLeaderStepsDown() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             String first = nodes.leader();
             String next = nodes.follower();
@@ -109,7 +109,7 @@ class RatisStateMachineTest {
     }
 
     @Test
-    void failureToApplyEntryOrToWriteLogIsFatal() {
+    void treatsStateMachineAndDiskFailuresAsFatal() {
         List<String> errors = new ArrayList<>();
         FatalErrorHandler fatalErrors = (where, cause) -> errors.add(where + ": " + cause.getMessage());
         RecordingStateMachine failing = new RecordingStateMachine() {

@@ -157,7 +157,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void completesRemovalWhenFollowerThatForwardedRequestStops() throws Exception {
+    void completesRemovalEvenIfRequestingNodeStops() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -216,7 +216,7 @@ class RemovedNodeTest {
      * add a removed node must therefore leave the voter with that id in the cluster.
      */
     @Test
-    void refusesToAddRemovedNodeThatSharesIdWithActiveMember() throws Exception {
+    void refusesToAddRemovedNodeWithOldData() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -267,7 +267,7 @@ class RemovedNodeTest {
      * removal would wait for ten minutes.
      */
     @Test
-    void sendsDrainRequestToNewAddressWhenNodeMovesDuringRemoval() throws Exception {
+    void drainsNodeThatChangesAddressDuringRemoval() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -351,7 +351,7 @@ class RemovedNodeTest {
      * only later, so the removed node has to keep asking them.
      */
     @Test
-    void pollsPeersToConfirmRemovalAfterRatisClosesLog() throws Exception {
+    void asksPeersToConfirmThatNodeWasRemoved() throws Exception {
         AtomicInteger questions = new AtomicInteger();
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");
@@ -375,7 +375,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void reportsFatalErrorWhenRatisClosesLogOfActiveMember() throws Exception {
+    void reportsFatalErrorWhenRaftLogClosesUnexpectedly() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.leader();
 

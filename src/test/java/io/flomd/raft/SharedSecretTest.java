@@ -56,7 +56,7 @@ class SharedSecretTest {
      * could forge log lines.
      */
     @Test
-    void doesNotLogCertificateSubjectThatIsNotANodeName(CapturedOutput output) {
+    void doesNotLogMalformedCertificateSubject(CapturedOutput output) {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);
         NodeIdentity stranger = SharedSecret.identity("n7\nforged line", SECRET + "!");
         assertThatThrownBy(() -> member.trust().checkClientTrusted(chain(stranger), "EC"));
@@ -64,7 +64,7 @@ class SharedSecretTest {
     }
 
     @Test
-    void refusesCertificateWithHmacCopiedFromAnotherKey() throws Exception {
+    void refusesForgedCertificateWithCopiedHmac() throws Exception {
         X509Certificate seen = chain(ONE)[0];
         X509Certificate forged = SelfSignedCertificate.of("n1", keys(), seen.getSerialNumber());
         assertThatThrownBy(() -> ONE.trust().checkClientTrusted(new X509Certificate[] {forged}, "EC"))

@@ -109,7 +109,7 @@ class SnapshotStoreTest {
      * snapshot has been written, but before the snapshot itself is in place.
      */
     @Test
-    void cleanupKeepsDigestFileOfSnapshotThatIsStillBeingAdded() throws IOException {
+    void keepsChecksumFileWhileSnapshotIsBeingWritten() throws IOException {
         Path digest = Files.createFile(snapshots().resolve("snapshot.3_10.md5"));
         folder.cleanupOldSnapshots(TWO);
         assertThat(digest).exists();
@@ -133,7 +133,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void skipsDamagedSnapshotIfLogCoversItsEntries() throws IOException {
+    void usesOlderSnapshotWhenNewestIsDamaged() throws IOException {
         add(10);
         Path last = add(20);
         flip(last, 20);
@@ -152,7 +152,7 @@ class SnapshotStoreTest {
      * has not purged its old log yet.
      */
     @Test
-    void failsToOpenWhenSnapshotIsDamagedAndLogLacksItsEntries() throws IOException {
+    void failsWhenDamagedSnapshotCannotBeRebuilt() throws IOException {
         add(99);
         flip(add(100), 20);
         assertThatThrownBy(() -> started().open()).isInstanceOf(DamagedFileException.class);

@@ -35,7 +35,7 @@ class DebsIT {
     }
 
     @Test
-    void flomdPackageInstallsServiceAtThePathInItsSystemdUnit() throws IOException {
+    void serverPackageInstallsSystemdService() throws IOException {
         DebContents deb = DebContents.of(Path.of("target", "flomd.deb"));
         assertThat(deb.files().get("usr/share/flomd/bin/flomd").mode()).isEqualTo("755");
         assertThat(deb.files().get("usr/lib/systemd/system/flomd.service").text())

@@ -97,7 +97,7 @@ class JarsIT {
     }
 
     @Test
-    void everyLibraryHasAnAllowedLicenceWhoseTextIsBundled() throws IOException {
+    void everyLibraryHasAnAllowedLicence() throws IOException {
         try (JarContents jar = new JarContents(SERVICE)) {
             String list = jar.text("META-INF/licenses/THIRD-PARTY.txt");
             List<String> names = jar.names();
@@ -225,7 +225,7 @@ class JarsIT {
     }
 
     @Test
-    void starterClassesAreInTheStarterJarAndNotInTheServiceJar() throws IOException {
+    void serviceJarContainsNoSpringStarterClasses() throws IOException {
         try (JarContents service = new JarContents(SERVICE)) {
             assertThat(service.names())
                     .noneMatch(name -> name.contains("io/flomd/spring/")

@@ -23,7 +23,7 @@ class LossAfterGrantTest {
     private static final LockRequest ALPHA = LockRequest.of("alpha");
 
     @Test
-    void releasesChildLockThatLosesItsParentRightAfterGrant() throws InterruptedException {
+    void releasesNewChildLockWhenParentLockExpires() throws InterruptedException {
         Board board = new Board(Duration.ofMinutes(1));
         try (HttpService http = new HttpService();
                 ScriptServer server = new ScriptServer(board, http, Path.of(""));

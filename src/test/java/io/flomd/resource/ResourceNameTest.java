@@ -153,7 +153,7 @@ class ResourceNameTest {
     }
 
     @Test
-    void treatsSequenceAsTransactionalOnlyWithUppercasePrefix() {
+    void uppercasePrefixMakesSequenceTransactional() {
         assertThat(ResourceName.of("_S_x[1]").isTransactional()).isTrue();
         assertThat(ResourceName.of("_s_x[1]").isTransactional()).isFalse();
         assertThat(ResourceName.of("xS").isTransactional()).isFalse();
@@ -164,7 +164,7 @@ class ResourceNameTest {
      * that locks /t/a-x and /t/a/b.
      */
     @Test
-    void acquisitionOrderPutsChildPathsDirectlyAfterTheirParent() {
+    void sortsChildPathsDirectlyAfterTheirParent() {
         assertThat(Stream.of("b", "/t/a/b", "/t/a-x", "/t/a", "/t-x", "/t", "a[1]")
                         .map(ResourceName::of)
                         .sorted(ResourceName.ACQUISITION_ORDER)

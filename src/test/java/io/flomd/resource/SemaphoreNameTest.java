@@ -43,7 +43,7 @@ class SemaphoreNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etl_pool", "teams/red", "db.example.com", "licences"})
-    void treatsNameWithBracketedNumberAsSemaphoreUnlessItIsPath(String text) {
+    void treatsNameWithBracketedNumberAsSemaphore(String text) {
         String input = text + "[2]";
         assertThat(UserInputName.mistake(input)).isNull();
         assertThat(UserInputName.of(input)).isEqualTo(ResourceName.ofSemaphore(text, 2));

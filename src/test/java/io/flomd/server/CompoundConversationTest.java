@@ -60,7 +60,7 @@ class CompoundConversationTest {
     }
 
     @Test
-    void grantsAllLocksInOneAnswerAndReleasesThemWithOneUnlock() {
+    void grantsSeveralLocksInOneAnswer() {
         other.lock("b");
         client.send(compound(part("x.y", 5) + " " + part("a", 5) + " " + part("b", 5), ""));
         assertThat(client.receive()).contains("step=\"16\"", "rc=\"1\"", "name=\"" + base64("b") + "\"");
@@ -85,7 +85,7 @@ class CompoundConversationTest {
                 "YQ==,5,1,1,0,YQ==, | element is for sets only",
                 "YQ==,5,1,1,0,,0 | neither a fencing token nor the secret"
             })
-    void refusesWithReasonButStaysConnectedWhenOneRequestedLockIsInvalid(String parts, String cause) {
+    void refusesInvalidLockRequestWithoutDisconnecting(String parts, String cause) {
         client.lock("first");
 
         assertThat(client.send(compound(parts, "")).receive()).contains("rc=\"-14\"", "state=\"bad-value\"", cause);
@@ -139,7 +139,7 @@ class CompoundConversationTest {
 
     @Test
     @Rule("LK-379")
-    void shortensLeaseOnlyWhenMessageHasDetachedAttribute() {
+    void shortensLeaseOnlyWhenExplicitlyRequested() {
         String none = "name=\"" + base64("are-you-there") + "\"";
         String lease = "lease=\"" + SECRET + "\" ";
         client.send(message(lease + "ttl=\"3600000\"", none)).receive();

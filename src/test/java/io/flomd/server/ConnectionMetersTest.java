@@ -44,7 +44,7 @@ class ConnectionMetersTest {
         "FIRST_MESSAGE_TIMEOUT, first-message-timeout",
         "UNREAD_ANSWERS, max-pending-answer-bytes"
     })
-    void incrementsErrorCounterAndMatchingLimitCounterOnViolation(Violation violation, String limit) {
+    void countsEachProtocolViolationByType(Violation violation, String limit) {
         listener.onViolation(violation);
         assertThat(errors(violation.name())).isEqualTo(1);
         for (String name : LIMITS) {

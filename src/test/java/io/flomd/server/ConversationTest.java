@@ -81,7 +81,7 @@ class ConversationTest {
     }
 
     @Test
-    void ignoresMessagesAfterRefusalThatEndsTheConnection() {
+    void ignoresMessagesAfterFatalRefusal() {
         client.say(lock("missing", 0) + lock("b") + "<nonsense></msg>");
         deliverAll();
         assertThat(client.answers()).containsExactly(CANNOT_WAIT, "half close");
@@ -130,7 +130,7 @@ class ConversationTest {
     }
 
     @Test
-    void closesHalfClosedConnectionWhenRefusalEndsTheSession() {
+    void closesHalfClosedConnectionAfterFatalRefusal() {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();
@@ -177,7 +177,7 @@ class ConversationTest {
     }
 
     @Test
-    void sendsFencingTokensOnceClientHasAskedForOne() {
+    void keepsSendingFencingTokensOnceRequested() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c").replace("lifespan", "token=\"1\" lifespan") + lock("d"));
@@ -211,7 +211,7 @@ class ConversationTest {
     }
 
     @Test
-    void endsSessionBeforeAbortingConnectionWhenClientStopsReading() {
+    void abortsConnectionWhenClientStopsReading() {
         client.say(lock("a"));
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);
         client.conversation.onUnreadAnswers(ServerListener.Violation.UNREAD_ANSWERS);

@@ -61,7 +61,7 @@ class EffectInboxTest {
     }
 
     @Test
-    void schedulesOneWakeUpForSeveralEffectsUnlessInboxIsBeingPolled() {
+    void wakesConsumerOnlyOnceForSeveralEffects() {
         List<Runnable> tasks = new ArrayList<>();
         EffectInbox inbox = new EffectInbox(tasks::add, () -> true, () -> {});
         inbox.setPolling(true);

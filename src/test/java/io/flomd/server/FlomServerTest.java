@@ -116,7 +116,7 @@ class FlomServerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1024, 4_194_304})
-    void disconnectsNonReadingClientAtSmallAndLargeBufferLimits(int maxPendingAnswerBytes) {
+    void disconnectsStalledClientRegardlessOfBufferSize(int maxPendingAnswerBytes) {
         requireUnreadAnswersDisconnect(maxPendingAnswerBytes);
     }
 
@@ -156,7 +156,7 @@ class FlomServerTest {
     }
 
     @Test
-    void disconnectsNonReadingClientWhenTotalBufferLimitIsExceeded() {
+    void disconnectsStalledClientWhenServerBuffersAreFull() {
         ServerSettings base = TestServer.settings("127.0.0.1");
         ServerSettings settings = withMaxPendingAnswerBytes(base, 1 << 30, 100_000);
         try (TestServer server = new TestServer(settings, EngineClock.WALL);

@@ -16,7 +16,7 @@ class IdleShutdownTest {
     private final AtomicReference<String> broken = new AtomicReference<>();
 
     @Test
-    void shutsDownOnceWhenServerBecomesIdle() throws InterruptedException {
+    void shutsDownWhenServerBecomesIdle() throws InterruptedException {
         AtomicInteger checks = new AtomicInteger();
         try (IdleShutdown shutdown =
                 new IdleShutdown(() -> checks.incrementAndGet() == 3, over::countDown, this::onBroken)) {

@@ -19,7 +19,7 @@ class ReadSizeAllocatorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
-    void usesLargeReadsUntilTooManyClientsAreBlocked() {
+    void shrinksReadBufferWhenManyClientsAreBlocked() {
         ReadSizeAllocator reads = new ReadSizeAllocator();
         for (int i = 1; i < ReadSizeAllocator.MAX_BLOCKED; i++) {
             reads.setBlocked(true);
@@ -32,7 +32,7 @@ class ReadSizeAllocatorTest {
     }
 
     @Test
-    void countsClientAsBlockedUntilItIsAnsweredOrDisconnects() {
+    void countsClientsWaitingForAnAnswer() {
         Queue<Runnable> unanswered = new ConcurrentLinkedQueue<>();
         try (TestServer server = new TestServer(engine -> new EngineDecorator(engine) {
             @Override

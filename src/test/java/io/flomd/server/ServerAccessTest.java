@@ -67,7 +67,7 @@ class ServerAccessTest {
         "deny principal=*,         1, 1, 0",
         "deny types=simple,        1, 1, -14",
     })
-    void requiresPermissionForEveryActionImpliedByRequest(String rule, int wait, int create, int code) {
+    void checksEveryPermissionThatRequestNeeds(String rule, int wait, int create, int code) {
         server = server(rule);
         try (TestClient client = server.connect()) {
             String request =

@@ -105,7 +105,7 @@ class ServerWithFaultyEngineTest {
     }
 
     @Test
-    void closesOnlyAffectedConnectionWhenConversationThrowsException() {
+    void closesOnlyAffectedConnectionWhenEngineThrowsException() {
         try (TestServer server = new TestServer(engine -> failing(engine, () -> {
                     throw new IllegalStateException("planted");
                 }));
@@ -121,7 +121,7 @@ class ServerWithFaultyEngineTest {
     }
 
     @Test
-    void errorInConversationIsFatalForTheServer() {
+    void treatsStackOverflowErrorAsFatal() {
         try (TestServer server = new TestServer(engine -> failing(engine, () -> {
                     throw new StackOverflowError("planted");
                 }));

@@ -21,7 +21,7 @@ class SocketOptionsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::1"})
-    void acceptedIpv4AndIpv6SocketsUseConfiguredKeepaliveTime(String address) throws Exception {
+    void appliesConfiguredKeepaliveTimeToClientConnections(String address) throws Exception {
         SystemRequirements.requirePrograms("ss");
         ServerSettings.Keepalive keepalive = new ServerSettings.Keepalive(47, 3, 2);
         ServerSettings settings = TestServer.settings(address, "", keepalive, 10, Duration.ofSeconds(10));

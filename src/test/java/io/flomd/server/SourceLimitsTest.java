@@ -45,7 +45,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void groupsIpv6AddressesBy64BitPrefixUnlessIpv4Mapped() throws Exception {
+    void treatsIpv6NetworkAsOneClient() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(1, 0, 0), System::nanoTime);
         limits.enter(address("2001:db8:0:1::1"));
         assertThat(limits.enter(address("2001:db8:0:1:ffff::2")).rejection).isNotNull();
@@ -67,7 +67,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void tracksNoClientAddressForUnixSocketsOrWhenLimitsAreOff() throws Exception {
+    void doesNotTrackClientsWhenNoLimitApplies() throws Exception {
         SourceLimits bounded = new SourceLimits(new ServerSettings.PerSource(1, 1, 0), System::nanoTime);
         SourceLimits unbounded = new SourceLimits(ServerSettings.PerSource.UNBOUNDED, System::nanoTime);
         for (int i = 0; i < 3; i++) {
@@ -128,7 +128,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void rateLimitSurvivesReconnectButResetsAfterIdleTime() throws Exception {
+    void reconnectingDoesNotResetRateLimit() throws Exception {
         AtomicLong nanos = new AtomicLong();
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 1), nanos::get);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
@@ -186,7 +186,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void doesNotTimeOutClientWhenRateLimitDelaysItsFirstMessage() {
+    void doesNotDisconnectClientDelayedByRateLimit() {
         ServerSettings settings = TestServer.settings(
                 "127.0.0.1", "", new ServerSettings.Keepalive(60, 10, 6), 1000, Duration.ofMillis(200));
         settings = TestServer.with(settings, "perSource", new ServerSettings.PerSource(0, 1, 1));

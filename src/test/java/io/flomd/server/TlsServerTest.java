@@ -190,7 +190,7 @@ class TlsServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void sendsFinalRefusalCompletelyBeforeCloseNotify(String version) throws Exception {
+    void sendsErrorResponseBeforeClosingConnection(String version) throws Exception {
         try (TlsClient client = connect(good, version)) {
             assertThat(client.send(lockMessage("_", 5, true)).receive()).contains("rc=\"-14\"");
             assertThat(client.receive()).isEqualTo("<EOF>");

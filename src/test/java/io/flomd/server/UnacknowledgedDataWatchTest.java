@@ -66,7 +66,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void restartsDetectionTimeWhenPeerSendsPacket() {
+    void restartsTimeoutWhenPeerSendsPacket() {
         pass(5000);
         send();
         pass(2999);
@@ -79,7 +79,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void detectsDeadPeerWhenIdleConnectionSendsDataAgain() {
+    void detectsDeadPeerAfterIdlePeriod() {
         send();
         acknowledge();
         pass(8000);
@@ -95,7 +95,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0, true", "5999, true", "6000, false", "8000, false"})
-    void considersSilentPeerAliveForThreeQuartersOfTimeout(long silentMillis, boolean there) {
+    void considersPeerAliveAfterShortSilence(long silentMillis, boolean there) {
         pass(silentMillis);
         assertThat(watch.isPeerAlive()).isEqualTo(there);
     }

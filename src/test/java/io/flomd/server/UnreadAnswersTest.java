@@ -70,7 +70,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void reportsNonReadingClientOnceDespiteManyPendingAnswers() {
+    void reportsStalledClientOnlyOnce() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             fill(server, client);

@@ -40,7 +40,7 @@ class ClusterSimulationTest {
     }
 
     @Test
-    void nodeWithWrongClockNeverAdvancesTableTime() {
+    void locksStaySafeWhenOneNodeHasWrongClock() {
         Seeds.checkEach(
                 SIMULATIONS,
                 random -> new ClusterSimulation(random, 3, random.nextInt(3))

@@ -35,7 +35,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void grantsLockToEveryEligibleWaiterWhenTableDefersWork() throws ReflectiveOperationException {
+    void missesNoWaiterWhenGrantingLocksInBatches() throws ReflectiveOperationException {
         ((Runnable) small.loadClass("io.flomd.table.SlicedTraces")
                         .getConstructor()
                         .newInstance())

@@ -19,7 +19,7 @@ class EarlierLogTest {
     private static final int SIMULATIONS = 20;
 
     @Test
-    void nodesAgreeOnLockTableAfterStartingFromLogOfOlderRelease() throws IOException {
+    void clusterStaysConsistentWhenStartedFromOldLog() throws IOException {
         List<Entry> log = Files.readAllLines(LOG, StandardCharsets.US_ASCII).stream()
                 .filter(line -> line.matches("\\d+ .*"))
                 .map(line -> line.split(" "))

@@ -41,7 +41,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void keepsSendingHeartbeatsWhileAnyMemberMayRunOlderRelease() {
+    void keepsSendingHeartbeatsBeforeClusterIsUpgraded() {
         start(3);
         long before = entries;
         assertThat(nodes).noneMatch(ClusterNode::isQuiescent);
@@ -72,7 +72,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void neverGrantsALockTwiceWhenFaultsHitQuiescentNodes() {
+    void locksStaySafeUnderRandomFaultsInIdleCluster() {
         Seeds.checkEach(
                 24,
                 random -> new ClusterSimulation(random, NODES, -1)
@@ -81,7 +81,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void keepsSessionsOfHealthyNodesWhenAnotherQuiescentNodeFails() {
+    void healthyNodesKeepSessionsWhenIdleNodeFails() {
         Seeds.checkEach(
                 24,
                 random -> new ClusterSimulation(random, NODES, random.nextInt(NODES))

@@ -80,7 +80,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void enforcesSameLeaseLimitsAsService() {
+    void hasSameLeaseLimitsAsStandaloneServer() {
         FlomProperties.Lease defaults = new Binder().bindOrCreate("flom.lease", FlomProperties.Lease.class);
         assertThat(List.of(
                         EmbeddedServer.DEFAULT_MIN_TTL,

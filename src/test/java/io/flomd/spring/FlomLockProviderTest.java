@@ -118,7 +118,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void expiresLockWhenLockAtMostForDurationHasPassed() {
+    void lockExpiresAfterMaximumHoldTime() {
         SimpleLock lock = lock(SHORT);
         assertThat(isFree()).isFalse();
         awaitFree();
@@ -126,13 +126,13 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void acceptsZeroAsLockAtMostForDuration() {
+    void acceptsZeroAsMaximumHoldTime() {
         lock(Duration.ZERO).unlock();
         awaitFree();
     }
 
     @Test
-    void keepsLockUntilLockAtLeastForDurationHasPassed() {
+    void keepsLockForMinimumHoldTime() {
         long before = System.nanoTime();
         lock(LONG, Duration.ofSeconds(1)).unlock();
         assertThat(isFree()).isFalse();
@@ -141,7 +141,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void releasesImmediatelyWhenLockAtLeastForDurationHasPassed() {
+    void releasesLockOnceMinimumHoldTimeHasPassed() {
         SimpleLock lock = lock(LONG, SHORT);
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());
         lock.unlock();
@@ -177,7 +177,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void appliesNewLockAtLeastForDurationWhenLockIsExtended() {
+    void updatesMinimumHoldTimeWhenLockIsExtended() {
         long before = System.nanoTime();
         lock(LONG).extend(LONG, Duration.ofSeconds(1)).orElseThrow().unlock();
         assertThat(isFree()).isFalse();
@@ -234,7 +234,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void ignoresLockAtMostForDurationInLeaseMode() {
+    void ignoresMaximumHoldTimeInLeaseMode() {
         SimpleLock lock =
                 new FlomLockProvider(one.client, JobEnd.LEASE).lock(job(SHORT)).orElseThrow();
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());

@@ -136,7 +136,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void lockMethodWaitsButTryLockThrowsDuringOutage() throws Exception {
+    void blockingAcquisitionWaitsUntilServerIsBack() throws Exception {
         place.end();
         assertThatExceptionOfType(FlomException.class).isThrownBy(lock::tryLock);
         assertThatExceptionOfType(FlomException.class).isThrownBy(() -> lock.tryLock(1, TimeUnit.SECONDS));
@@ -234,7 +234,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void reportsLostLockOnceWhenThreadTriesToReacquireIt() throws Exception {
+    void reportsLostLockOnNextAttemptToLock() throws Exception {
         lock.lock();
         Instance.revokeAll(server);
         await().atMost(Instance.LIMIT).until(this::isFree);
@@ -258,7 +258,7 @@ class FlomLockRegistryTest {
      * steps down.
      */
     @Test
-    void unlockReleasesLockAfterHostWakesFromSleepDuringServerOutage() throws Exception {
+    void canReleaseLockAfterHostWakesFromSleep() throws Exception {
         SleepingHost host = new SleepingHost();
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))
                 .lease(LONG)
@@ -281,7 +281,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void interruptsHolderWhenLockIsLostAndClearsInterruptOnUnlock() throws Exception {
+    void interruptsHolderWhenLockIsLost() throws Exception {
         DistributedLock strict = new FlomLockRegistry(one.client, "test", true).obtain(KEY);
         CompletableFuture<Boolean> holder = one.begin(() -> {
             strict.lock();
@@ -336,7 +336,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void holdsLockWhileExecuteLockedCallbackRuns() throws Exception {
+    void holdsLockWhileCallbackRuns() throws Exception {
         registry.executeLocked(KEY, () -> {
             assertThat(isFree()).isFalse();
         });

@@ -163,7 +163,7 @@ class GracefulShutdownTest {
     }
 
     @Test
-    void closesApplicationsOwnClientAfterOtherBeans() {
+    void closesUserDefinedClientAfterOtherBeans() {
         Worker worker = new Worker();
         try (TestServer server = new TestServer(Instance.LEASES)) {
             ClientSettings settings = ClientSettings.builder(

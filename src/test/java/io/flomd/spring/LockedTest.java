@@ -171,7 +171,7 @@ class LockedTest {
     }
 
     @Test
-    void acquiresAllLocksThatAnnotationNames() throws Exception {
+    void acquiresAllLocksListedInAnnotation() throws Exception {
         Accounts accounts = proxy(new Accounts());
         assertThat(accounts.transfer(2, 1, () -> {
                     assertThat(isFree("/accounts/1") || isFree("/accounts/2")).isFalse();
@@ -204,7 +204,7 @@ class LockedTest {
     }
 
     @Test
-    void appliesKeepForAttributeWhenNestedCallReusesLock() throws Exception {
+    void honorsMinimumHoldTimeOfNestedCall() throws Exception {
         long begin = System.nanoTime();
         nested.a(() -> {
             nested.kept();
@@ -309,7 +309,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsArgumentInLockNameUnlessItOverridesToString() {
+    void rejectsArgumentWithoutCustomToStringMethod() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.ship(new Key("7")))
                 .withMessageContaining("name '/shipments/#{#key}'")
@@ -333,7 +333,7 @@ class LockedTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void acceptsArgumentInLockNameIfItOverridesToString(Object value) {
+    void acceptsArgumentWithCustomToStringMethod(Object value) {
         assertThat(orders.ship(value)).isEqualTo("shipped");
         assertThat(orders.ship(List.of(value))).isEqualTo("shipped");
     }
@@ -396,7 +396,7 @@ class LockedTest {
     }
 
     @Test
-    void resolvesRootObjectAndBeansInLockName() throws Exception {
+    void evaluatesSpringExpressionsInLockName() throws Exception {
         beans.registerSingleton("tenants", "north");
         Named named = proxy(new Named());
         named.root(7, () -> {
@@ -421,7 +421,7 @@ class LockedTest {
     }
 
     @Test
-    void throwsOrSkipsWhenLockIsBusy() throws Exception {
+    void doesNotRunMethodWhenLockIsBusy() throws Exception {
         HeldLock held = other.call(() -> other.client.acquire(LockRequest.of("/orders/7")));
         assertThatExceptionOfType(LockNotAcquiredException.class)
                 .isThrownBy(orders::read)

@@ -113,7 +113,7 @@ class LockedTransactionTest {
     }
 
     @Test
-    void holdsLockUntilCallersTransactionCompletes() {
+    void holdsLockUntilEnclosingTransactionEnds() {
         runner.withUserConfiguration(Transactions.class).run(context -> {
             Stock stock = context.getBean(Stock.class);
             new TransactionTemplate(store).executeWithoutResult(status -> {

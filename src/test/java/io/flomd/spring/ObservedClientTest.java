@@ -68,7 +68,7 @@ class ObservedClientTest {
     }
 
     @Test
-    void logsOneLineForAllLocksOfLostLease() throws Exception {
+    void logsLostLeaseOnlyOnce() throws Exception {
         try (Instance brief = new Instance(server.address().getPort(), Duration.ofSeconds(1))) {
             ObservedClient user = new ObservedClient(brief.client);
             CountDownLatch losses = new CountDownLatch(2);

@@ -27,7 +27,7 @@ class PropertyMetadataTest {
             "@org.springframework.boot.context.properties.ConfigurationProperties(\"flom.client\")\n";
 
     @Test
-    void metadataFileMatchesPropertiesRecord(@TempDir Path classes) throws IOException {
+    void metadataFileMatchesConfigurationProperties(@TempDir Path classes) throws IOException {
         String record = "public record FlomClientProperties(";
         String source = Files.readString(SOURCE);
         assertThat(source).contains(record);

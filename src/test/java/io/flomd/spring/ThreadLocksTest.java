@@ -203,7 +203,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackWhenLockLossInterruptsMethod() {
+    void rollsBackWhenMethodIsInterruptedByLostLock() {
         run(shop -> assertRolledBack(() -> {
             // The second call only reuses the lock that the first call acquired, but it must still be interrupted when
             // that lock is lost.
@@ -227,7 +227,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void commitsInnerTransactionIfItDoesNotUseTheLostOuterLock() {
+    void commitsIndependentTransactionWhenOuterLockIsLost() {
         run(shop -> assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> inTransaction(manager, () -> {
                     shop.take(this::write);
@@ -251,7 +251,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void holdsLockUntilOuterTransactionEndsWithTwoTransactionManagers() {
+    void holdsLockUntilOutermostTransactionEnds() {
         DataSource source = new DelegatingDataSource(pool);
         PlatformTransactionManager second = new DataSourceTransactionManager(source);
         runner = runner.withBean("second", PlatformTransactionManager.class, () -> second);
@@ -297,7 +297,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void throwsDeadlockExceptionWhenServerIsTooOldForLockUpgrades() {
+    void lockUpgradeFailsOnOldServer() {
         tableLevel = 3;
         run(shop -> inTransaction(manager, () -> {
             shop.count();
@@ -318,7 +318,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void appliesKeepForAttributeToRepeatedCallsWithinOneTransaction() {
+    void enforcesMinimumHoldTimeWithinOneTransaction() {
         run(shop -> inTransaction(manager, () -> {
             assertThat(shop.mail()).isPresent();
             assertThat(shop.mail()).isEmpty();
@@ -333,7 +333,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void appliesKeepForAttributeWhenTransactionHoldsLockOnParentPath() {
+    void enforcesMinimumHoldTimeWhenParentPathIsLocked() {
         run(shop -> inTransaction(manager, () -> {
             shop.allOrders(() -> {});
             shop.withOrder(
@@ -344,13 +344,13 @@ class ThreadLocksTest {
     }
 
     @Test
-    void allowsNestedCallWhenOuterMethodHasKeepForAttribute() {
+    void minimumHoldTimeDoesNotBlockNestedCall() {
         run(shop -> shop.countOnce(() -> shop.take(this::write)));
         assertThat(database.queryForList("select id from writes")).hasSize(1);
     }
 
     @Test
-    void releasesOuterLockButNotInnerLockThatHasKeepForAttribute() {
+    void innerLockWithMinimumHoldTimeOutlivesOuterLock() {
         run(shop -> {
             shop.allOrders(() -> assertThat(List.of(shop.mail(), shop.mail())).allMatch(Optional::isPresent));
             awaitFree("/orders/7");
@@ -387,7 +387,7 @@ class ThreadLocksTest {
      * released first, the next transfer could wait for its own thread.
      */
     @Test
-    void reacquiresLockWithoutDeadlockAfterOneOfTwoLocksIsRevoked() {
+    void reacquiresLockWithoutDeadlockAfterRevocation() {
         run(shop -> assertRolledBack(() -> {
             shop.transfer(1, 2);
             LockView.Holder first = server.view().resources().stream()

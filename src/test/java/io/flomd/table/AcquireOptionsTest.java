@@ -21,7 +21,7 @@ class AcquireOptionsTest {
     private long sessions;
 
     @Test
-    void grantsHigherPriorityBeforeEarlierWaiters() {
+    void servesHighPriorityWaitersFirst() {
         long holder = acquire("a", priority(0));
         long job = acquire("a", priority(0));
         long hotfix = acquire("a", priority(1));
@@ -47,7 +47,7 @@ class AcquireOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "n[1]", "/a", "r.g"})
-    void promotesLongestWaiterAfterSixteenPriorityGrants(String name) {
+    void doesNotStarveLowPriorityWaiter(String name) {
         long holder = acquire(name, LockMode.EX, 2, priority(0));
         if (name.equals("n[1]")) {
             holder = acquire(name, priority(0));
@@ -70,7 +70,7 @@ class AcquireOptionsTest {
 
     /** Grants on sibling paths do not block the waiter, so they must not count towards its promotion. */
     @Test
-    void doesNotPromoteWaiterAfterPriorityGrantsOnUnrelatedPaths() {
+    void activityOnUnrelatedPathsDoesNotReorderWaiters() {
         long holder = acquire("/deploy/shop", priority(0));
         long job = acquire("/deploy/shop", priority(0));
         long hotfix = acquire("/deploy/shop", priority(1));
@@ -102,7 +102,7 @@ class AcquireOptionsTest {
 
     /** If the holder's next request were queued after the promoted waiter, each would wait for the other forever. */
     @Test
-    void letsHolderOvertakePromotedWaiterToAvoidDeadlock() {
+    void letsHolderOvertakeStarvingWaiterToAvoidDeadlock() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         long patient = acquire("/jobs", priority(0));
@@ -136,7 +136,7 @@ class AcquireOptionsTest {
 
     /** A flom command that runs inside another flom command is a nested task. */
     @Test
-    void nestedCommandInheritsPriorityWhenOuterCommandBlocksWaiter() {
+    void nestedCommandInheritsPriorityOfBlockedWaiter() {
         acquire("/jobs/a", LockMode.EX, 1, priority(0), "1");
         acquire("/jobs", priority(AcquireOptions.MAX_PRIORITY));
         long inner = acquire("/jobs/b", LockMode.EX, 1, priority(0), "1:2");
@@ -166,7 +166,7 @@ class AcquireOptionsTest {
      * before the older one.
      */
     @Test
-    void keepsNewerWaiterWhenOlderRequestOfSameGroupArrivesLate() {
+    void delayedOldRequestDoesNotReplaceNewerRequest() {
         long holder = acquire("a", priority(0));
         long newest = acquire("a", new AcquireOptions(0, "deploy", null, "version 8", false, 10));
         log.clear();
@@ -234,7 +234,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takeoverRevokesNewestHoldersAndNoMoreThanNeeded() {
+    void takeoverRevokesNewestLockFirst() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         long young = acquire("n[3]", LockMode.EX, 1, priority(0));
         acquire("n[3]", LockMode.EX, 1, new AcquireOptions(0, null, null, "urgent", true));
@@ -246,7 +246,7 @@ class AcquireOptionsTest {
      * not revoked.
      */
     @Test
-    void semaphoreTakeoverSparesHoldersWhosePermitsAreNotNeeded() {
+    void semaphoreTakeoverRevokesNoMoreLocksThanNeeded() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         acquire("n[3]", LockMode.EX, 1, priority(0));
         log.clear();
@@ -270,7 +270,7 @@ class AcquireOptionsTest {
      * raised.
      */
     @Test
-    void ignoresOptionsUntilTableIsUpgradedToLevel3() {
+    void ignoresOptionsBeforeClusterIsUpgraded() {
         LockTable old = new LockTable(LockTable.TASKS_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("r.g.b"), LockMode.EX, 2, true, true, 0)

@@ -22,7 +22,7 @@ class AttachmentsTest {
     private long nowMicros;
 
     @Test
-    void sessionStaysAttachedOnlyToLastResourceWhenLockingOneAtATime() {
+    void sessionLeaksNoResourcesWhenLockingRepeatedly() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -33,7 +33,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void sessionStaysAttachedOnlyToLastResourceAfterReleasingManyLocks() {
+    void sessionLeaksNoResourcesAfterReleasingManyLocks() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -46,7 +46,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void sessionStaysAttachedOnlyToLastResourceAfterManyRefusals() {
+    void sessionLeaksNoResourcesAfterManyRefusedRequests() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -57,7 +57,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void detachesSessionFromResourceWhenWaitingRequestIsRefused() {
+    void sessionForgetsResourceWhenQueuedRequestIsRefused() {
         open();
         table.apply(commands.acquire(
                 A, nowMicros, new AcquireRequest(ResourceName.of("n[1]"), LockMode.EX, 5, true, false, 0)));
@@ -69,7 +69,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void ignoresRepeatedUnlockAfterSessionWasDetached() {
+    void ignoresSecondReleaseOfSameLock() {
         open();
         acquire(A, "r");
         release(A, "r");

@@ -57,7 +57,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void refusesToOpenSessionWhoseIdWasAlreadyUsedOrSkipped() {
+    void doesNotOpenSessionWithOutdatedId() {
         apply(open(B));
         assertThat(apply(new CloseSession(B, 1, now))).containsExactly("ended 2 CLOSED");
         assertIgnored(open(B));
@@ -108,7 +108,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void revokesRequestThatIsQueuedOrAwaitsResourceCreation() {
+    void revokesRequestThatIsStillWaiting() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R));
@@ -122,7 +122,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void keepsLatestSettingsWhenOutdatedConfigureCommandIsResent() {
+    void ignoresOutdatedSettings() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R, LockMode.PR));
@@ -153,7 +153,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void delaysTimestampGrantWhenZoneChangeSetsLocalTimeBack() {
+    void delaysNextTimestampWhenLocalTimeMovesBack() {
         ResourceName name = ResourceName.of("_t_%H:%M:%S[9]");
         apply(open(A));
         apply(new Configure(1, now, LIMITS, ZoneTables.of(ZoneOffset.ofHours(1))));
@@ -178,7 +178,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void truncatesClientTextSoThatItSurvivesUtf8RoundTrip() {
+    void truncatesLongClientTextToValidUnicode() {
         String limit = "x".repeat(BoundedText.MAX_LENGTH);
         assertThat(BoundedText.of(limit)).isEqualTo(limit);
         assertThat(BoundedText.of(limit + "y")).isEqualTo(limit);

@@ -96,7 +96,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void testSamplesIncludeEveryCommandType() {
+    void sampleDataIncludesEveryCommandType() {
         Stream<Class<?>> kinds = Arrays.stream(LockCommand.class.getPermittedSubclasses())
                 .flatMap(kind -> kind.isRecord() ? Stream.of(kind) : Arrays.stream(kind.getPermittedSubclasses()));
         assertThat(oneOfEachKind()).extracting(Object::getClass).containsAll(kinds.toList());
@@ -199,7 +199,7 @@ class CommandCodecTest {
 
     /** A table that was raised to an unknown level could not be restored from its own snapshot. */
     @Test
-    void rejectsUnknownTableLevel() {
+    void rejectsUnknownLockTableVersion() {
         byte[] newest = CommandCodec.write(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 5));
         assertThat(CommandCodec.read(newest)).isEqualTo(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 5));
         for (int level : new int[] {Integer.MIN_VALUE, LockTable.FIRST_LEVEL - 1, LockTable.NEWEST_LEVEL + 1}) {

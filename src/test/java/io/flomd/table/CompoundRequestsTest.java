@@ -53,7 +53,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void refusesCompoundRequestUntilTableIsUpgradedToLevel4() {
+    void refusesMultiLockRequestBeforeClusterIsUpgraded() {
         assertThat(new Clients(LockTable.LEVEL_3).connect(Wish.of("a", "b")).state())
                 .isEqualTo("refused IMPOSSIBLE");
     }
@@ -90,7 +90,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-370")
-    void startsHoldTimeOfAllLocksWhenLastLockIsGranted() {
+    void holdTimeBeginsOnceAllLocksAreGranted() {
         Client blocker = clients.connect(Wish.of("b", "d"));
         Client limited = clients.lease(Wish.of("a", "b"), new LockTimes(0, 10 * SECOND, 0));
         Client kept = clients.lease(Wish.of("c", "d"), new LockTimes(0, 0, 10 * SECOND));
@@ -126,7 +126,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void refusesRequestWhenItsProvisionalLockIsRevoked() {
+    void refusesWholeRequestWhenOneLockIsRevoked() {
         clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -141,7 +141,7 @@ class CompoundRequestsTest {
      * waiting for that resource.
      */
     @Test
-    void replacesWaiterWhenNewRequestSharesItsGroupAndAnyResource() {
+    void newRequestReplacesOverlappingRequestInSameGroup() {
         clients.connect(Wish.of("a", "b"));
         Client sharing = clients.connect(Wish.of("a", "z").group("deploy"));
         Client other = clients.connect(Wish.of("a", "y").group("deploy"));
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"0, holds", "1, waits"})
-    void priorityRequestWaitsWhenItWouldPreemptMoreThan2000Requests(int beyondLimit, String state) {
+    void preemptsAtMost2000RequestsAtOnce(int beyondLimit, String state) {
         clients.connect(Wish.of("b"));
         for (int i = 0; i < CompoundRequests.MAX_YIELDING + beyondLimit; i++) {
             clients.connect(Wish.of("a PR", "b"));
@@ -191,7 +191,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void resolvesDeadlockWithoutRefusalByReleasingProvisionalLock() {
+    void partlyGrantedRequestGivesUpLockToResolveDeadlock() {
         Client thread = clients.connect(Wish.of("b").task("thread"));
         Client job = clients.lease(Wish.of("a", "b"));
         Client again = clients.connect(Wish.of("a").task("thread"));
@@ -237,7 +237,7 @@ class CompoundRequestsTest {
      * could block the waiter forever.
      */
     @Test
-    void doesNotInheritPriorityThroughLockGrantedWithInheritedPriority() {
+    void priorityInheritanceDoesNotStarveWaiter() {
         Client first = clients.connect(Wish.of("/t/1").task("job"));
         Client maintenance = clients.connect(Wish.of("/t").priority(5));
         Client second = clients.connect(Wish.of("/t/2").task("job"));
@@ -266,7 +266,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void keepsRequestWaitingWhenItsProvisionalLockIsTakenOver() {
+    void partlyGrantedRequestSurvivesLockTakeover() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -277,7 +277,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void defersGrantsToLaterCommandsWhenWorkLimitIsReached() {
+    void servesManyWaitersInBatches() {
         Client writer = clients.lease(Wish.of("a"));
         int readers = 2 * LockTable.MAX_SERVED_PER_COMMAND;
         for (int i = 0; i < readers; i++) {
@@ -295,7 +295,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void reportsHolderAndQueuePositionForLockThatBlocksRequest() {
+    void reportsWhichLockIsBlockingTheRequest() {
         Client holder = clients.connect(Wish.of("b"));
         clients.connect(Wish.of("b"));
         Wish wish = Wish.of("a", "b");

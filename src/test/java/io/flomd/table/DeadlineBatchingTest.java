@@ -33,7 +33,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void processesOneBatchOfDeadlinesPerCommandEarliestFirst() {
+    void processesDeadlinesInBatchesAndInOrder() {
         unused(SLICE + 1);
         assertThat(tick(10 * SECOND)).hasSize(SLICE).startsWith("removed r0", "removed r1");
         assertThat(table.hasOverdueWork()).isTrue();
@@ -51,7 +51,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void usesSmallerBatchesForDeadlinesOfTimestampResources() {
+    void usesSmallerBatchesForTimestampResources() {
         for (int i = 0; i < 60; i++) {
             acquire(A, "_t_%s." + i + "[9]", 0);
             acquire(A, "_t_%s." + i + "[9]", 0);
@@ -98,7 +98,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void newRequestDoesNotOvertakeOverdueTimestampWaiter() {
+    void servesOverdueWaiterBeforeNewRequest() {
         waitForTime();
         assertThat(acquire(B, "_t_%M[9]", 60 * SECOND))
                 .hasSize(SLICE + 2)
@@ -106,7 +106,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsOverdueTimestampWaiterBeforeApplyingCancellation() {
+    void servesOverdueWaiterBeforeHandlingCancellation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(commands.release(A, 60 * SECOND, name, false))))
@@ -115,7 +115,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsOverdueTimestampWaiterBeforeApplyingRevocation() {
+    void servesOverdueWaiterBeforeHandlingRevocation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(new LockCommand.RevokeLock(A, name, 2, 60 * SECOND, "x"))))

@@ -143,7 +143,7 @@ class DeadlockSearchTest {
 
     /** The task may have abandoned its waiting request because the connection that carried the request broke. */
     @Test
-    void findsNoDeadlockWhenWaitingTaskHasSinceRequestedAnotherLock() {
+    void ignoresRequestThatMayHaveBeenAbandoned() {
         ask("cut", "a", "x", LockMode.EX);
         ask("holder", "b", "y", LockMode.EX);
         ask("cut too", "a", "y", LockMode.EX);
@@ -161,7 +161,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
-    void ignoresWaitOfNestedTaskOnceNextOneStartsAtTableLevel3(int level, boolean isDeadlock) {
+    void ignoresWaitingSubtaskOnceNextSubtaskStarts(int level, boolean isDeadlock) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("other", "b", "y", LockMode.EX);
@@ -173,7 +173,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void treatsCycleWithoutTaskNamesAsPossibleDeadlock() {
+    void treatsCycleWithUnnamedTaskAsPossibleDeadlock() {
         ask("one", null, "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", null, "y", LockMode.EX);
@@ -183,7 +183,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void findsDeadlockThroughWaiterThatCannotBeOvertaken() {
+    void findsDeadlockCausedByQueueOrder() {
         table = newTable(0);
         ask("reader", "a", "x", LockMode.PR);
         ask("writer", null, "x", LockMode.EX);
@@ -213,7 +213,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void findsNoDeadlockWhenCycleIncludesNumericResource() {
+    void ignoresCycleThatIncludesSemaphore() {
         ask("one", "a", "n[1]", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);
@@ -250,7 +250,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void findsNoDeadlockBetweenTasksBelowTableLevel2() {
+    void ignoresTaskDeadlocksBeforeClusterIsUpgraded() {
         table = new LockTable(LockTable.FIRST_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);

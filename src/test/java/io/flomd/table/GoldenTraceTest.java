@@ -37,7 +37,7 @@ class GoldenTraceTest {
 
     @ParameterizedTest
     @CsvSource({"traces, 12, 2", "lease-traces, 6, 2", "level-3-traces, 6, 3", "level-4-traces, 8, 4"})
-    void recordedTracesProduceRecordedEffectsAndSnapshots(String name, int traces, int level) throws IOException {
+    void replayingRecordedCommandsGivesSameResults(String name, int traces, int level) throws IOException {
         Path file = FOLDER.resolve(name + ".txt");
         GoldenFiles.checkRecording(
                 () -> replay(file, traces, level), () -> rewrite(file, traces, level, seed -> generate(name, seed)));

@@ -59,7 +59,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void takesFewStepsToGrantManyReadersWhileManyWritersWait() {
+    void staysFastWithManyWaitingReadersAndWriters() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -73,7 +73,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void takesFewStepsToGrantManyPathsQueuedBehindAncestorWaiters() {
+    void staysFastWithManyWaitersOnParentPath() {
         LockTable table = table(0);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -87,7 +87,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void takesFewStepsToGrantAncestorQueuedBehindManyDescendantWaiters() {
+    void staysFastWithManyWaitersOnChildPaths() {
         LockTable table = table(0);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -101,7 +101,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void takesFewStepsToGrantPathWithManyDescendants() {
+    void staysFastWhenPathHasManyDescendants() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a/b/" + i, LockMode.PR);
@@ -137,7 +137,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void skipsUnrelatedPathsWhenWaiterReachesOvertakingLimit() {
+    void staysFastWithManyWaitersOnUnrelatedPaths() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a/b", LockMode.EX);
         acquire(table, HOLDER, "/a/c", LockMode.PR);

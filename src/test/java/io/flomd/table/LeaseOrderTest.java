@@ -92,7 +92,7 @@ class LeaseOrderTest {
 
     /** Repeats commands of random clients at any time. */
     @Test
-    void neverGrantsRequestTwiceWhenRandomTracesAreDuplicated() {
+    void neverGrantsRequestTwiceWhenCommandsAreDuplicated() {
         Seeds.check(TRACES, LeaseTraces::mixed, trace -> {
             LockTable table = trace.newTable();
             requireOneGrantForEachRequest(table, doubled(trace));

@@ -42,7 +42,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void reportsWaitDeadlineOnlyForActiveRequestWithTimeout() {
+    void reportsDeadlineOnlyWhileRequestIsWaiting() {
         Client holder = clients.lease(Wish.of("a"));
         Client waiter = clients.lease(Wish.of("a"), new LockTimes(5 * SECOND, 0, 0));
 

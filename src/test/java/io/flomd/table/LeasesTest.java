@@ -32,7 +32,7 @@ class LeasesTest {
     }
 
     @Test
-    void rejectsRequestNumberReusedForDifferentSetElement() {
+    void rejectsSameRequestNumberWithDifferentContent() {
         open(ANNA, 30);
         assertThat(acquireElement(ANNA, 1, "r")).contains("stands 1 HELD token 1");
         assertThat(acquireElement(ANNA, 1, "g")).containsExactly("stands 1 OTHER_REQUEST token 1");
@@ -83,7 +83,7 @@ class LeasesTest {
     }
 
     @Test
-    void keepsLockForMinimumHoldTimeAfterReleaseOrLeaseEnd() {
+    void keepsLockUntilMinimumHoldTimeHasPassed() {
         open(ANNA, 30);
         open(BEN, 3600);
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsRequestExactlyOnceWhenItArrivesAfterManyNewerRequests() {
+    void grantsDelayedRequestExactlyOnce() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -127,7 +127,7 @@ class LeasesTest {
     }
 
     @Test
-    void doesNotTreatUsedRequestNumbersAsSkipped() {
+    void acceptsOldRequestNumberOnlyIfNeverUsed() {
         open(ANNA, 30);
         acquire(ANNA, 3, "a", LockTimes.NONE);
         release(ANNA, 9);
@@ -145,7 +145,7 @@ class LeasesTest {
     }
 
     @Test
-    void forgetsLowestSkippedRequestNumbersWhenLimitIsReached() {
+    void remembersLimitedNumberOfGapsInRequestSequence() {
         open(ANNA, 30);
         // Use only even request numbers, so that each odd number is recorded as skipped.
         for (int even = 2; even <= 2 * (SkippedNumbers.MAX_RANGES + 1); even += 2) {
@@ -212,7 +212,7 @@ class LeasesTest {
     }
 
     @Test
-    void holdTimeStartsAtGrantRatherThanAtPreviousCommand() {
+    void holdTimeBeginsWhenLockIsGranted() {
         open(ANNA, 3600);
         acquire(ANNA, 1, "_t_%S[1]", LockTimes.NONE);
         release(ANNA, 1);
@@ -239,7 +239,7 @@ class LeasesTest {
      * is allowed to expire them.
      */
     @Test
-    void reportsNoOverdueWorkWhileLeaseExpiryIsSuspended() {
+    void reportsNoBacklogWhileLeaseExpiryIsPaused() {
         open(ANNA, 30);
         open(BEN, 30);
         for (int number = 1; number <= LockTable.MAX_DEADLINES_PER_COMMAND; number++) {

@@ -132,7 +132,7 @@ class LockTableModelTest {
     }
 
     @Test
-    void matchesReferenceModelWhenClientsHitPerAddressResourceLimit() {
+    void matchesReferenceModelWhenClientsReachResourceLimit() {
         AtomicLong refused = new AtomicLong();
         Seeds.check(TRACES_PER_TYPE, Traces::ofSources, trace -> {
             LockTable table = trace.newTable();
@@ -148,7 +148,7 @@ class LockTableModelTest {
 
     /** {@code -Dseeds=45000} runs two million commands. */
     @Test
-    void matchesReferenceModelInRandomTimeZonesWithSmallLimits() {
+    void matchesReferenceModelInRandomTimeZones() {
         AtomicLong commands = new AtomicLong();
         Set<ZoneId> zones = new HashSet<>();
         Seeds.check(TRACES_ANYWHERE, Traces::anywhere, trace -> {

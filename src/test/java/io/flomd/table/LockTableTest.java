@@ -71,7 +71,7 @@ class LockTableTest {
     }
 
     @Test
-    void refusesRequestWhenRequesterBlocksWaiterAheadInQueue() {
+    void refusesRequestThatWouldDeadlockWithEarlierWaiter() {
         for (String name : List.of("r", "/r/x")) {
             LockTable strict = new LockTable(TestLimits.of(10, 10, 10, 0, 10), TableZone.UTC, 1);
             SessionCommands session = new SessionCommands();
@@ -112,7 +112,7 @@ class LockTableTest {
     }
 
     @Test
-    void queuesNewReaderOnceWaitingWriterReachesOvertakingLimit() {
+    void limitsHowManyReadersMayOvertakeWaitingWriter() {
         open(A, B, C);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);
@@ -125,7 +125,7 @@ class LockTableTest {
     }
 
     @Test
-    void countsOvertakesOnlyWhileLimitIsEnabled() {
+    void doesNotCountOvertakingWhileLimitIsDisabled() {
         open(A, B, C);
         configure(1, -1);
         acquire(A, "r", LockMode.PR);
@@ -152,7 +152,7 @@ class LockTableTest {
     }
 
     @Test
-    void reportsWhetherSettingsMatchGivenLimitsAndZone() {
+    void detectsWhetherSettingsDiffer() {
         configure(1, 5);
         LockLimits limits = TestLimits.of(10, 10, 10, 5, 10);
         assertThat(table.hasSettings(limits, TableZone.UTC)).isTrue();

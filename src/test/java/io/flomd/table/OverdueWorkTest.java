@@ -56,7 +56,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void grantsAllReadersOfNewResourceWhenCreatorReleasesImmediately() {
+    void servesAllWaitingReadersAfterResourceIsCreated() {
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "config", LockMode.PR, false);
         }
@@ -68,7 +68,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void grantsTimestampOnTimeWhenManyRequestsAwaitedResourceCreation() {
+    void issuesTimestampOnTimeDespiteBacklog() {
         apply(new LockCommand.Configure(1, 0, TestLimits.of(100, 10 * SLICE, 10 * SLICE, 0, 9), TableZone.UTC));
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "_t_%Y%m%d%H[9]", LockMode.EX, false);
@@ -81,7 +81,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void grantsSiblingPathsWhenOneWaiterIsBlockedByItsOwnSession() {
+    void stuckWaiterDoesNotBlockSiblingPaths() {
         SessionId top = session();
         acquire(top, "/t", LockMode.PR, true);
         SessionId twice = session();
@@ -123,7 +123,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void resumesIssuingTimestampsWhenLimitOfRememberedValuesIsRaised() {
+    void resumesIssuingTimestampsWhenLimitIsRaised() {
         acquire(session(), "_t_%S[9]", LockMode.EX, true);
         apply(new LockCommand.Tick(5_000_000));
         acquire(session(), "_t_%S[9]", LockMode.EX, true);

@@ -22,7 +22,7 @@ class PageBuilderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"n[500]", "s", "/a"})
-    void splitsPagesWhenOneResourceHasManyClaims(String name) {
+    void paginatesHoldersAndWaitersOfOneResource(String name) {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             // For n[500], the first 500 requests are granted. For the other resources, only the first one is.
@@ -39,7 +39,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void splitsPagesWhenManyRequestsAwaitCreationOfOneResource() {
+    void paginatesRequestsWaitingForResourceCreation() {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             acquire(i, "/new/" + i, false);

@@ -52,7 +52,7 @@ class ResourcesPerSourceTest {
     }
 
     @Test
-    void countsResourceTowardsCreatorsLimitUntilResourceIsRemoved() {
+    void freesQuotaOnlyWhenResourceIsRemoved() {
         SessionId count = open("tcp", HOST);
         SessionId other = open("tcp", "192.0.2.8:1");
         ask(count, "a");

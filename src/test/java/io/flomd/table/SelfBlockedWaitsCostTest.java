@@ -27,12 +27,12 @@ class SelfBlockedWaitsCostTest {
     private final LockTable table = new LockTable(TestLimits.of(10, 200_000, 20_000, 16, 10), TableZone.UTC, 1);
 
     @Test
-    void takesFewStepsWhenManySessionsHoldUnitsAndWaitForMore() {
+    void staysFastWhenManyHoldersWaitForMorePermits() {
         crowd("units[1000000]", LockMode.EX, 1, 500_000, 990_000);
     }
 
     @Test
-    void takesFewStepsWhenManySessionsHoldOneModeAndWaitForAnother() {
+    void staysFastWhenManyHoldersWaitForStrongerLock() {
         crowd("simple", LockMode.NL, 0, 0, 0);
     }
 
@@ -54,7 +54,7 @@ class SelfBlockedWaitsCostTest {
     }
 
     @Test
-    void takesFewStepsWhenManyPathsAreHeldBelowContendedPath() {
+    void staysFastWhenManyChildPathsAreLocked() {
         open(4);
         for (int i = 0; i < WAITERS / 2; i++) {
             acquire(1, "/a/b/" + i, LockMode.NL, 0);

@@ -44,12 +44,12 @@ class SelfBlockedWaitsTest {
         "0, 5, x/y PR/x EX/x -/x/y -",
         "0, 5, x PR/x/y EX/x/y -/x -"
     })
-    void noShortCommandSequenceLeavesSelfBlockedWaiter(int maxOvertakes, int length, String moves) {
+    void neverLeavesSessionWaitingForItself(int maxOvertakes, int length, String moves) {
         extend(new int[0], moves(moves), length, maxOvertakes);
     }
 
     @Test
-    void refusesWaiterThatBecomesSelfBlockedAfterGrantToItsSession() {
+    void detectsSelfDeadlockAfterSessionGetsAnotherLock() {
         acquire(C, "r", LockMode.EX);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);
@@ -60,7 +60,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void refusesSelfBlockedWaiterWhenEarlierWaiterReachesOvertakingLimit() {
+    void detectsSelfDeadlockWhenOvertakingLimitIsReached() {
         table = table(1);
         acquire(A, "/r/x", LockMode.PR);
         acquire(C, "/r/y", LockMode.EX);
@@ -71,7 +71,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void refusesSelfBlockedWaiterWhenOvertakingLimitIsLowered() {
+    void detectsSelfDeadlockWhenOvertakingLimitIsLowered() {
         table = table(5);
         acquire(A, "n[4]", 1);
         acquire(C, "n[4]", 2);

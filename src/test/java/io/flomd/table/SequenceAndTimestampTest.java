@@ -50,7 +50,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesWaitersWhenRepeatingFormatRunsOutOfValues() {
+    void refusesRequestWhenUniqueTimestampsRunOut() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         Set<String> elements = new TreeSet<>();
         long now = 0;
@@ -69,7 +69,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesQueuedRequestOnceFormatIsExhausted() {
+    void refusesQueuedRequestWhenTimestampsRunOut() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 2), "UTC");
         acquire(table, A, "_t_%S[1]", 0);
         acquire(table, B, "_t_%S[1]", SECOND);
@@ -85,7 +85,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void stopsIssuingTimestampsAtLimitOfRememberedValues() {
+    void stopsIssuingTimestampsAtConfiguredLimit() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 3), "UTC");
         for (int i = 0; i < 3; i++) {
             assertThat(element(acquire(table, A, "_t_%S[9]", i * SECOND))).isEqualTo("0" + i);
@@ -132,7 +132,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void delaysGrantUntilRepeatedDaylightSavingHourEnds() {
+    void delaysNextTimestampWhenDaylightSavingEnds() {
         LockTable table = table(LockLimits.INITIAL, "Europe/Rome");
         ResourceName name = ResourceName.of("_t_%Y%m%d%H%M%S#ffffff[9]");
         // The first request arrives one microsecond before clocks go back from 03:00 to 02:00.
@@ -159,7 +159,7 @@ class SequenceAndTimestampTest {
         "America/Caracas, 2007-12-09T07:00:00Z, -14400, VET, -16200, VET",
         "Asia/Pyongyang, 2015-08-14T15:00:00Z, 32400, KST, 30600, KST"
     })
-    void zoneAbbreviationDoesNotMakeRepeatedLocalTimeUnique(
+    void issuesNoDuplicateWhenZoneOffsetChangesPermanently(
             String zone, Instant change, int offset, String name, int offsetAfter, String nameAfter) {
         LockTable table = new LockTable(
                 LockLimits.INITIAL,
@@ -186,7 +186,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void delaysGrantWhenClocksGoBackWithoutNewZoneAbbreviation() {
+    void delaysNextTimestampWhenClocksGoBackPermanently() {
         long change = Instant.parse("2014-10-25T22:00:00Z").getEpochSecond();
         LockTable table = new LockTable(
                 LockLimits.INITIAL,
@@ -237,7 +237,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void grantsOnlyOnceWhenFormatHasConstantOutput() {
+    void refusesSecondRequestWhenTimestampNeverChanges() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format : new String[] {"%%H%C", "%%S", "%%H%Y", "%%S%B"}) {
             String name = "_t_" + format + "[9]";

@@ -18,7 +18,7 @@ class TableExcerptTest {
     private final Clients clients = new Clients();
 
     @Test
-    void copiesOnlyResourcesConnectedThroughCompoundRequests() {
+    void copiesOnlyRelatedResources() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("unrelated"));
@@ -44,7 +44,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void copiesAllResourcesNeededToSimulateClosingSession() {
+    void copiesAllResourcesThatSessionHolds() {
         Client holder = clients.connect(Wish.of("a"));
         holder.ask(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b"));
@@ -56,7 +56,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void excerptRefusesRequestWhenFullTableIsAtResourceLimit() {
+    void enforcesResourceLimitOfOriginalTable() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("unrelated"));
         Client waiter = clients.connect(Wish.of("a", "b"));

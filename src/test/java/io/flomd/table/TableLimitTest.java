@@ -88,7 +88,7 @@ class TableLimitTest {
     }
 
     @Test
-    void everyLimitThatRefusesRequestsHasItsOwnRefusalConstant() {
+    void everyEnforcedLimitHasItsOwnRefusalReason() {
         assertThat(Arrays.stream(TableLimit.values())
                         .filter(limit -> !requests(limit).isEmpty()))
                 .allSatisfy(limit ->

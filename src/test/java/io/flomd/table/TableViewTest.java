@@ -27,7 +27,7 @@ class TableViewTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void filteredViewsAndCountsMatchFullViewOnRandomTraces() {
+    void filteredViewsAreConsistentWithFullView() {
         Seeds.check(TRACES, Traces::mixed, TableViewTest::partsAgreeWithTheWhole);
     }
 
@@ -72,7 +72,7 @@ class TableViewTest {
     }
 
     @Test
-    void returnsLocksWaitersAndClientWhenQueriedBySession() {
+    void filtersLocksAndWaitersBySession() {
         fill();
         LockPage page = table.view(ViewQuery.ofSession(B, 10));
         assertThat(page.view().resources())

@@ -28,14 +28,14 @@ class TreeOvertakingTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void countsOnlyOldestWaitersAsOvertakenWhenManyPathsHaveWaiters() {
+    void protectsOnlyOldestWaitersFromBeingOvertaken() {
         LockTable table = crowd(LockTable.NEWEST_LEVEL);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isTrue();
     }
 
     @Test
-    void countsAllWaitersAsOvertakenBelowTableLevel3() {
+    void protectsAllWaitersBeforeClusterIsUpgraded() {
         LockTable table = crowd(LockTable.LEVEL_3 - 1);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isFalse();

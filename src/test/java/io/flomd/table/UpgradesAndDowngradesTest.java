@@ -20,7 +20,7 @@ class UpgradesAndDowngradesTest {
 
     @Test
     @Rule("LK-375")
-    void refusesLaterUpgradeAsDeadlockWhenTwoReadersUpgrade() {
+    void reportsDeadlockWhenTwoReadersUpgrade() {
         Client anna = clients.connect(Wish.of("a PR").task("anna"));
         Client ben = clients.connect(Wish.of("a PR").task("ben"));
         Client earlier = clients.connect(Wish.of("a").task("anna").beside(anna.token()));
@@ -36,7 +36,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void upgradeOvertakesWaiterThatIsBlockedByUpgradingClient() {
+    void upgradingClientGoesAheadOfBlockedWaiter() {
         Client order = clients.connect(Wish.of("/orders/7").task("anna"));
         clients.connect(Wish.of("/orders").priority(9));
 
@@ -87,7 +87,7 @@ class UpgradesAndDowngradesTest {
 
     @Test
     @Rule("LK-377")
-    void keepsTokenAndBlocksWaitingWriterWhenLockIsDowngraded() {
+    void downgradedLockAdmitsReadersButNotWriters() {
         for (boolean hasLease : new boolean[] {false, true}) {
             String name = "r" + hasLease;
             Client owner = hasLease ? clients.lease(Wish.of(name)) : clients.connect(Wish.of(name));

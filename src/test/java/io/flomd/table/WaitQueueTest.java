@@ -38,7 +38,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void findsWaiterWhenEnoughUnitsAreAvailable() {
+    void findsWaiterWhenEnoughPermitsAreAvailable() {
         WaitQueue queue = new WaitQueue(Demand.UNITS);
         add(queue, claim(1), 5);
         add(queue, claim(2), 3);
@@ -52,7 +52,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void findsWaiterWhenItsModeIsAvailable() {
+    void findsWaiterWithCompatibleLockMode() {
         WaitQueue queue = new WaitQueue(Demand.MODES);
         add(queue, claim(1), LockMode.EX.bit());
         add(queue, claim(2), LockMode.PR.bit());
@@ -63,7 +63,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void rejectsRemovalOfClaimThatIsNotQueued() {
+    void throwsWhenWaiterIsRemovedTwice() {
         WaitQueue queue = new WaitQueue(Demand.UNITS);
         Claim waiter = claim(1);
         add(queue, waiter, 1);

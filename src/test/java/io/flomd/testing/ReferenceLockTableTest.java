@@ -34,7 +34,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void rotatesSetStartPositionByOnePerGrant() {
+    void handsOutElementsInRoundRobinOrder() {
         assertThat(acquire(1, "red.green.blue", LockMode.EX)).contains("granted 1 red");
         assertThat(acquire(2, "red.green.blue", LockMode.EX)).containsExactly("granted 2 green");
         assertThat(release(1, "red.green.blue")).containsExactly("released 1");
@@ -79,7 +79,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void keepsUnusedResourceForLifespanPlusOneSecond() {
+    void removesUnusedResourceAfterGracePeriod() {
         assertThat(acquire(1, "n[2]", LockMode.EX)).contains("created n[2]");
         close(1);
         assertThat(tick(1_999_999)).isEmpty();
@@ -88,7 +88,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void keepsTheInvariantsOnRandomTraces() {
+    void keepsInvariantsOnRandomCommands() {
         Seeds.check(200, Traces::mixed, trace -> {
             ReferenceLockTable random = trace.newReference();
             LockInvariants invariants = new LockInvariants(trace.limits(), trace.zone());

@@ -20,7 +20,7 @@ class SystemRequirementsTest {
     }
 
     @Test
-    void skipsTestOnMissingRequirementOrFailsItInStrictMode() {
+    void missingRequirementFailsTestOnlyInStrictMode() {
         assertThatThrownBy(() -> SystemRequirements.refuse("a reason of this test", null))
                 .isInstanceOf(TestAbortedException.class)
                 .hasMessageContaining("a reason of this test");

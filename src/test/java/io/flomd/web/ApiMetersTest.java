@@ -24,7 +24,7 @@ class ApiMetersTest {
     }
 
     @Test
-    void incrementsConsoleLimitCounterWhenPreviewIsTooLarge() {
+    void incrementsCounterWhenPreviewIsTooLarge() {
         meters.accept(HttpEvent.PREVIEW_TOO_LARGE);
 
         assertThat(registry.get("flom.console.limits")

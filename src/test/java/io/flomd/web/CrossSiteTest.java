@@ -38,7 +38,7 @@ class CrossSiteTest {
     }
 
     @Test
-    void acceptsRequestsFromProgramsAndConsole() {
+    void acceptsRequestsFromApiClientsAndWebConsole() {
         assertThat(post()).isEqualTo(201);
         assertThat(post("Origin", server.origin())).isEqualTo(201);
         assertThat(post("Origin", "https://locks.example", "Sec-Fetch-Site", "same-origin"))

@@ -53,7 +53,7 @@ class HttpConnectionLimiterTest {
     }
 
     @Test
-    void keepsConnectionLimitWhenLongPollStartsOnClosedConnection() {
+    void closedConnectionFreesItsSlotOnlyOnce() {
         EmbeddedChannel gone = connect();
         Channel seen = seenBefore(gone.pipeline().get("flomd-http-connections"));
         gone.close();
@@ -69,7 +69,7 @@ class HttpConnectionLimiterTest {
      * stalled client.
      */
     @Test
-    void reportsUnreadResponseWhenTcpConnectionTimesOut() throws Exception {
+    void detectsClientThatStopsReading() throws Exception {
         assumeTrue(Epoll.isAvailable(), "only epoll can set the system's timeout");
         AtomicInteger unread = new AtomicInteger();
         HttpConnectionLimiter limiter =

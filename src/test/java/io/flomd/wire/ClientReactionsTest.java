@@ -28,7 +28,7 @@ class ClientReactionsTest {
             "16/0 1024 bytes", Reason.TOO_LONG);
 
     @TestFactory
-    Stream<DynamicTest> parsesRecordedAnswersAsOriginalClientDid() {
+    Stream<DynamicTest> parsesAnswersSameWayAsOriginalClient() {
         List<DynamicTest> tests = new ArrayList<>();
         for (JsonNode reaction : Transcript.json("client_reactions_to_fake_server")) {
             tests.add(dynamicTest(reaction.get("name").asString(), () -> judge(reaction)));

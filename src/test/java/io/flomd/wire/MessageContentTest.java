@@ -133,7 +133,7 @@ class MessageContentTest {
     }
 
     @Test
-    void rejectsUnknownVerbAndStep() {
+    void rejectsUnknownMessageType() {
         for (int verb = -1; verb <= 7; verb++) {
             for (int step = -8; step <= 48; step++) {
                 String kind = verb + "/" + step;

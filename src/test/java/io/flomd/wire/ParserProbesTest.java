@@ -48,12 +48,12 @@ class ParserProbesTest {
     private static final Set<String> FORMATS_WITHOUT_A_SECOND = Set.of("NAME '_t_%d[1]'", "NAME '_t_S[1]'");
 
     @TestFactory
-    Stream<DynamicTest> acceptsAndRejectsSameProbesAsOriginalServer() {
+    Stream<DynamicTest> validatesInputLikeOriginalServer() {
         return PROBES.stream().map(probe -> dynamicTest(name(probe), () -> judge(probe)));
     }
 
     @Test
-    void everyKnownDifferenceFromFlomNamesRecordedTestInput() {
+    void everyKnownIncompatibilityHasTestInput() {
         List<String> names = PROBES.stream().map(ParserProbesTest::name).toList();
         assertThat(names)
                 .hasSize(90)

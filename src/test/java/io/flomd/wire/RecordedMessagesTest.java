@@ -19,7 +19,7 @@ class RecordedMessagesTest {
     private static final List<String> MESSAGES = RecordedMessages.distinct();
 
     @Test
-    void recordingsCoverEveryMessageTypeOfOriginalPrograms() {
+    void recordingsCoverEveryMessageType() {
         List<String> kinds = MESSAGES.stream()
                 .map(message -> message.replaceAll("(?s).* (verb=\"\\d+\" step=\"\\d+\").*", "$1"))
                 .distinct()

@@ -112,7 +112,7 @@ class ApiAccessTest {
     }
 
     @Test
-    void explainsRefusalOfChangesWhenNoOperatorTokenIsConfigured() {
+    void isReadOnlyWhenNoOperatorTokenIsConfigured() {
         try (ApiServer open = new ApiServer(new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, ""))))) {
             JsonNode access =
                     open.ask(ApiServer.LOOPBACK, "GET", "/api/v1/info").body().get("access");

@@ -127,7 +127,7 @@ class ApiResponsesTest {
      * not change the query.
      */
     @Test
-    void findsPathByNameInQueryParameter() {
+    void findsResourceByName() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/shop/a", LockMode.EX);
         JsonNode found = get("/resource?name=/shop/a");
         assertThat(found.get("holders")).hasSize(1);
@@ -135,7 +135,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void returnsEachResourceOnceAcrossPagesInEverySortOrder() {
+    void paginationReturnsEachResourceExactlyOnce() {
         for (int i = 0; i < 25; i++) {
             for (int j = 0; j <= i % 4; j++) {
                 ApiServer.lock(api.session("192.0.2.1:1"), "r" + (100 + i), LockMode.EX);
@@ -184,7 +184,7 @@ class ApiResponsesTest {
      * The blocking holders must be found even if the requested path is the last one in a large tree of locked paths.
      */
     @Test
-    void pathResponseIncludesHoldersThatBlockThePath() {
+    void includesLocksOnParentAndChildPaths() {
         LockSession others = api.session("192.0.2.1:1");
         ApiServer.lock(others, "/prod", LockMode.CR);
         for (int i = 0; i < 200; i++) {
@@ -212,7 +212,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void searchReturnsRootResourceWhenDescendantPathMatches() {
+    void searchFindsLocksOnNestedPaths() {
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/orders", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007", LockMode.EX);
         ApiServer.lock(api.session("192.0.2.1:1"), "/prod/customers/1007/name", LockMode.EX);
@@ -229,7 +229,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void splitsClientProcessIntoUserHostCommandAndPid() {
+    void showsProcessDetailsOfLockHolder() {
         ApiServer.lock(api.sessionOf("anna@web1 backup.sh[4711]"), "a", LockMode.EX);
         JsonNode client = get("/resources/a").at("/holders/0/client");
         assertThat(List.of("process", "user", "host", "command", "pid"))
@@ -373,7 +373,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void previewOfRevocationNamesTheWaiterThatGetsTheLock() throws Exception {
+    void revocationPreviewShowsNextLockHolder() throws Exception {
         try (FlomClient holder = api.client();
                 FlomClient waiter = api.client()) {
             HeldLock lock = holder.acquire(LockRequest.of("stuck"));
@@ -430,7 +430,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void recordsDrainAsEventWithOperatorAndReason() {
+    void recordsEventWhenOperatorDrainsServer() {
         ask("POST", "/drain?reason=a%20new%20kernel", 200);
         assertThat(api.seen).contains("changed server", "a new kernel (operator)");
         assertThat(api.journal.eventsFrom(0, 10))

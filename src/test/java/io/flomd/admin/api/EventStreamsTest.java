@@ -67,7 +67,7 @@ class EventStreamsTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {0, ApiServer.FIRST_EVENT - 2, ApiServer.FIRST_EVENT + 1_000, Long.MAX_VALUE})
-    void sendsGapEventWhenLastEventIdIsUnknown(long last) {
+    void warnsOfMissedEventsWhenEventIdIsUnknown(long last) {
         lock("a");
         String text = open(null, last).blockFirst(LONG);
         assertThat(text)
@@ -114,7 +114,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void streamThatNeverStartsDoesNotCountTowardsLimit() {
+    void unstartedStreamsDoNotCountTowardsLimit() {
         for (int i = 0; i < 3; i++) {
             open(null, null);
         }

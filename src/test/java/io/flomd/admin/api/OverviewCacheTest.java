@@ -107,7 +107,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void scansWholeTableOnceAndThenOnlyChanges() {
+    void updatesIncrementallyAfterFirstFullScan() {
         for (int i = 0; i < 5; i++) {
             assertThat(overview.get().isComplete()).isTrue();
         }

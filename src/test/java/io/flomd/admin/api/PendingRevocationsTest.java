@@ -28,7 +28,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void matchesResultsToCallersWhenTwoOperatorsRevokeOneLock() {
+    void deliversEachResultToTheCorrectOperator() {
         CompletableFuture<List<LockEffect>> alice = revocations.expect(SESSION, 3, "stuck (alice)");
         CompletableFuture<List<LockEffect>> bob = revocations.expect(SESSION, 3, "stuck (bob)");
         revokeLock("stuck (bob)", DONE);
@@ -59,7 +59,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void deliversResultToRetryAfterFirstRevocationIsAbandoned() {
+    void deliversResultWhenRevocationIsRetried() {
         revocations.forget(revocations.expect(SESSION, "stuck (alice)"));
         CompletableFuture<List<LockEffect>> next = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);
@@ -67,7 +67,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void matchesRevocationWhoseReasonWasTruncated() {
+    void deliversResultWhenRevocationReasonIsVeryLong() {
         String reason = "x".repeat(1_000);
         CompletableFuture<List<LockEffect>> ours = revocations.expect(SESSION, reason);
         revokeSession(reason, DONE);

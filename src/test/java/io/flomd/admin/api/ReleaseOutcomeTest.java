@@ -122,14 +122,14 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsGrantToWaiterIfLockIsRevokedDuringKeepTime() {
+    void predictsThatRevocationOverridesMinimumHoldTime() {
         api.askLease(ask("a", "resource=x&keep=1h"), "DELETE", "", "");
         ask("b", "resource=x");
         assertThat(outcome(tokenOf("x"))).isEqualTo("granted b");
     }
 
     @Test
-    void predictsCancellationOfMultiLockRequestIfOneLockIsRevoked() {
+    void predictsThatRevocationCancelsPartlyGrantedRequest() {
         ask("a", "resource=/c");
         ask("b", "resource=/a&resource=/b&resource=/c");
         JsonNode holder = get("/resource?name=/a").at("/holders/0");
@@ -143,7 +143,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsRevocationOfWholeMultiLockRequestOnOldTableVersion() {
+    void predictsThatOlderServerRevokesJointlyAcquiredLocks() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");
@@ -152,7 +152,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsReleaseOfChildLockIfParentLockIsRevoked() {
+    void predictsThatRevokingParentReleasesChildLock() {
         String key = ask("a", "resource=/prod&reason=maintenance");
         ask("b", "resource=/prod/db&under=" + key);
         ask("c", "resource=/prod");
@@ -170,7 +170,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsCancellationOfChildRequestIfParentLockIsRevoked() {
+    void predictsThatRevokingParentCancelsChildRequest() {
         ask("a", "resource=/prod");
         ask("b", "resource=/archive");
         Parent parent = new Parent(Long.parseLong(tokenOf("/prod")), null, false);

@@ -80,7 +80,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void ratisForgetsNewConfigurationWhenItOverwritesStaleLogEntries() throws Exception {
+    void ratisLosesNewConfigurationWhenTruncatingLog() throws Exception {
         resultOf(follower.server.appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftLog().getTermIndex(1).getTerm()).isEqualTo(TERM + 1);
@@ -90,7 +90,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void adoptsNewConfigurationWhenItOverwritesStaleLogEntries() throws Exception {
+    void keepsNewConfigurationWhenTruncatingLog() throws Exception {
         resultOf(patched().appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftConf().getCurrentPeers())
@@ -100,7 +100,7 @@ class FollowerConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {TERM - 1, TERM})
-    void ratisAdoptsSnapshotConfigurationEvenIfSnapshotIsNotInstalled(long term) throws IOException {
+    void ratisAdoptsConfigurationFromOutdatedSnapshot(long term) throws IOException {
         follower.server.installSnapshot(oldSnapshot(term));
 
         assertThat(configurationIndex())

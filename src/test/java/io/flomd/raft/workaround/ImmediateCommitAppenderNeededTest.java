@@ -120,7 +120,7 @@ class ImmediateCommitAppenderNeededTest {
      * give the leader no reason to resend the entry.
      */
     @Test
-    void ratisDoesNotResendEntryWhoseAcknowledgementWasLost() throws Exception {
+    void ratisDoesNotResendUnacknowledgedEntry() throws Exception {
         AtomicBoolean isLost = new AtomicBoolean();
         List<AppendEntriesRequestProto> laterRequests = new CopyOnWriteArrayList<>();
         PlainRatis follower = startFollower();

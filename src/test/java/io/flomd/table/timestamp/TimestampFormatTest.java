@@ -86,7 +86,7 @@ class TimestampFormatTest {
     /** Nodes of release 0.3 pad with zeros, and all nodes of a cluster must issue the same value. */
     @ParameterizedTest
     @CsvSource({"2, '001771059845.0'", "3, '  1771059845.0'"})
-    void padsEpochSecondsWithSpacesInsteadOfZerosAfterTableUpgrade(int level, String expected) {
+    void padsEpochSecondsWithSpacesAfterClusterUpgrade(int level, String expected) {
         LockTable table = new LockTable(level, LockLimits.INITIAL, ROME, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("_t_%12s#f[1]"), LockMode.EX, 1, false, true, 0);
@@ -142,18 +142,18 @@ class TimestampFormatTest {
         "%F%H%M#f, false",
         "%F%T#f, true"
     })
-    void formatIsCompleteWhenItDistinguishesAllLocalTimes(String format, boolean complete) {
+    void detectsWhetherFormatIncludesFullDateAndTime(String format, boolean complete) {
         assertThat(parse(format).isComplete()).isEqualTo(complete);
     }
 
     @ParameterizedTest
     @CsvSource({"%s, true", "%F%T%z, true", "%F%T, false", "%T%z, false", "%F%T%Z, false"})
-    void formatIsUniversalWhenItDistinguishesRepeatedHour(String format, boolean universal) {
+    void detectsWhetherFormatIdentifiesUniqueInstant(String format, boolean universal) {
         assertThat(parse(format).isUniversal()).isEqualTo(universal);
     }
 
     @Test
-    void formatIsTooLongWhenItExceedsCodeCountOrLengthLimit() {
+    void detectsFormatThatIsTooLong() {
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES))).isFalse();
         assertThat(isTooLong("%S".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
         assertThat(isTooLong("#f".repeat(TimestampFormat.MAX_CODES + 1))).isTrue();
@@ -168,7 +168,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void outputOfEachConversionCodeStaysWithinItsMaximumLength() {
+    void formattedFieldsNeverExceedTheirMaximumLength() {
         for (char code : CODES.toCharArray()) {
             for (long day = 0; day < 400; day++) {
                 String text = parse("%" + code).format((1_700_000_000 + day * 86_399) * 1_000_000, ROME, false);

@@ -92,7 +92,7 @@ class CredentialFilterTest {
     }
 
     @Test
-    void doesNotCountTokensAsWrongWhileIdentityProviderIsDown() {
+    void doesNotPenalizeClientWhenIdentityProviderIsDown() {
         CredentialFilter filter = filter(
                 "operator-token-of-tests",
                 given -> Mono.error(new AuthenticationServiceException("connection refused")));

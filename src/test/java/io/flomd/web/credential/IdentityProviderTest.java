@@ -36,7 +36,7 @@ class IdentityProviderTest {
         "operator admin, 60, NONE",
         "flomd.operator, -600, "
     })
-    void scopeDeterminesRoleUntilTokenExpires(String scope, int seconds, Role expected) throws Exception {
+    void derivesRoleFromScopeOfValidToken(String scope, int seconds, Role expected) throws Exception {
         Caller caller = ask("alice", scope, seconds);
         assertThat(caller == null ? null : caller.role()).isEqualTo(expected);
         assertThat(caller == null ? "alice" : caller.name()).isEqualTo("alice");

@@ -30,7 +30,7 @@ class TokenGuessLimiterTest {
     }
 
     @Test
-    void countsDistinctWrongTokensPerNetworkForOneMinute() {
+    void throttlesWholeNetworkAfterSeveralWrongTokens() {
         assertThat(guesses.recordFailure(one, "a")).isFalse();
         assertThat(pause(neighbour)).isZero();
         assertThat(guesses.recordFailure(neighbour, "b")).isFalse();

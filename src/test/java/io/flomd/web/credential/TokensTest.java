@@ -138,7 +138,7 @@ class TokensTest {
     }
 
     @Test
-    void mapsProviderAuthorityToRoleOnlyOnExactMatch() {
+    void grantsRoleOnlyWhenAuthorityNameMatchesExactly() {
         assertThat(Role.ofAuthority("SCOPE_flomd.operator")).isEqualTo(Role.OPERATOR);
         assertThat(Role.ofAuthority("SCOPE_flomd.client")).isEqualTo(Role.CLIENT);
         assertThat(Role.ofAuthority("flomd.reader")).isEqualTo(Role.READER);
