@@ -171,7 +171,7 @@ class ClusterChartTest {
     }
 
     /**
-     * This test covers the alerts for clusters. SeriesTest checks the other alerts against a running standalone server.
+     * This test covers the alerts for clusters. PrometheusQueriesTest checks the other alerts against a running standalone server.
      */
     @Test
     void clusterAlertsUseOnlyExistingMetrics() {

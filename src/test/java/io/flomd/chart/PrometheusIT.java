@@ -49,8 +49,8 @@ class PrometheusIT {
     private RunningProcess prometheus;
     private int port;
 
-    static Stream<SeriesTest.Query> panels() {
-        return SeriesTest.panels();
+    static Stream<PrometheusQueriesTest.Query> panels() {
+        return PrometheusQueriesTest.panels();
     }
 
     @BeforeAll
@@ -112,7 +112,7 @@ class PrometheusIT {
 
     @ParameterizedTest
     @MethodSource("panels")
-    void everyDashboardPanelHasData(SeriesTest.Query panel) {
+    void everyDashboardPanelHasData(PrometheusQueriesTest.Query panel) {
         String expression = panel.expression()
                 .replace("$namespace", "locking")
                 .replace("$job", "flomd")

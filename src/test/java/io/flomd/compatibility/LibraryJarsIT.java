@@ -11,7 +11,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link KeptProgramInterfacesTest} checks the compiled classes. This test checks that the library jars contain those
+ * {@link BackwardCompatibilityTest} checks the compiled classes. This test checks that the library jars contain those
  * same classes.
  */
 class LibraryJarsIT {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the grammar of resource names. {@code ParserProbesTest} compares it with the original server. */
+/** Tests the grammar of resource names. {@code ParserCompatibilityTest} compares it with the original server. */
 class ResourceNameTest {
     @ParameterizedTest
     @CsvSource({

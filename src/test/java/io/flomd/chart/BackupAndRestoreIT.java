@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Tag("release")
-class RestoredPodsIT {
+class BackupAndRestoreIT {
     private static final String LEASE = "http://127.0.0.1:8080/api/v1/lease";
 
     /** The keys of two leases: one opened before the restore, and one opened after it. */

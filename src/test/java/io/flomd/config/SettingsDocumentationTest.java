@@ -29,7 +29,7 @@ import org.springframework.core.io.ClassPathResource;
  * Checks that application.yml and configuration.md describe each setting as its properties record does. Run with
  * {@code -Dgolden=write} to regenerate them.
  */
-class SettingPagesTest {
+class SettingsDocumentationTest {
     private static final int WIDTH = 120;
     private static final String TABLE_HEAD = "| Key | Default | Description |";
 

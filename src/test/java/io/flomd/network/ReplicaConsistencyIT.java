@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class) // the last test stops a node permanently
-class EqualTablesIT {
+class ReplicaConsistencyIT {
     /** The number of rounds, each of which restarts one node. Use {@code -Dcluster.rounds=20} for a long run. */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
     /** The number of waiting requests, which is more than the table processes in one command. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs a real server whose standard output is a pipe that nobody reads. */
 @Tag("slow")
-class UnreadOutputIT {
+class BlockedLogOutputIT {
     /** Enough messages to produce more log output than the pipe and the reader's buffers can hold. */
     private static final int BAD_MESSAGES = 1000;
 

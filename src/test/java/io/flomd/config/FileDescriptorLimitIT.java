@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connects more clients to a server than it has file descriptors. */
 @Tag("slow")
-class FewDescriptorsIT {
+class FileDescriptorLimitIT {
     private static final int DESCRIPTORS = 512;
     private static final int CLIENTS = 600;
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("release")
-class LateSeedsTest {
+class RandomEngineDelayTest {
     private static final int SEEDS = 1;
     /** System property from which {@link TestServer} reads the seed. */
     private static final String SEED = "late";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Runs the {@code flom} script on a read-only file system, and with the process limit exhausted. */
 @Tag("system")
 @Tag("together")
-class ExhaustedHostIT extends FlomScriptFixture {
+class HostResourceLimitsIT extends FlomScriptFixture {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /**
      * Each test uses a new user id, because the processes of the previous test count against the limit until they are

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ResourcesPerSourceTest {
+class ResourcesPerAddressTest {
     private static final LockLimits LIMITS =
             TestLimits.of(100, 100, 100, 16, 100).with(TableLimit.RESOURCES_PER_SOURCE, 2);
     private static final String HOST = "192.0.2.7:1";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Tag("release")
-class DeadlockedNodesIT {
+class ClusterDeadlockIT {
     private static final int ROUNDS = 20;
 
     @TempDir

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the wire format of compound requests, downgrades, loss notifications and detached leases. */
 @MostlyWaits
-class CompoundConversationTest {
+class CompoundProtocolTest {
     private static final String SECRET = "0123456789-abcdefghijk";
 
     private final TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 2));

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the preStop hook of a cluster node against simulated metrics and DNS records. */
 @EnabledOnOs(OS.LINUX)
-class AwaitMajorityTest {
+class PreStopHookTest {
     private static final String WAITS = "the majority needs this node";
     private static final RenderedChart CHART = Chart.renderValues("{cluster: {enabled: true}, preStopSeconds: 0}");
 

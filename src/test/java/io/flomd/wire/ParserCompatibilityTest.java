@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 import tools.jackson.databind.JsonNode;
 
 /** Compares this parser with the original server on 90 recorded messages. All known differences are listed here. */
-class ParserProbesTest {
+class ParserCompatibilityTest {
     private static final List<JsonNode> PROBES = probes();
 
     private static final Map<String, Reason> REFUSED = Map.ofEntries(
@@ -54,7 +54,7 @@ class ParserProbesTest {
 
     @Test
     void everyKnownIncompatibilityHasTestInput() {
-        List<String> names = PROBES.stream().map(ParserProbesTest::name).toList();
+        List<String> names = PROBES.stream().map(ParserCompatibilityTest::name).toList();
         assertThat(names)
                 .hasSize(90)
                 .containsAll(REFUSED.keySet())

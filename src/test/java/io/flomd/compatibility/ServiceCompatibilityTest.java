@@ -40,7 +40,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @ParameterizedClass
 @MethodSource("releases")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ReleasedServiceTest {
+class ServiceCompatibilityTest {
     private static final String COMMAND_LINES = "command-lines.txt";
     private static final Pattern WORD = Pattern.compile("(?:'[^']*'|[^' ])+");
 
@@ -78,8 +78,8 @@ class ReleasedServiceTest {
 
     @Test
     void httpRoutesStillReturnAllReleasedFields() throws IOException, InterruptedException {
-        KeptProgramInterfacesTest.compare(
-                release, "http.txt", Today.routes(http, locks), KeptProgramInterfacesTest::asksForMore);
+        BackwardCompatibilityTest.compare(
+                release, "http.txt", Today.routes(http, locks), BackwardCompatibilityTest::asksForMore);
     }
 
     /**
@@ -98,7 +98,7 @@ class ReleasedServiceTest {
                 today.add(run(arguments));
             }
         }
-        KeptProgramInterfacesTest.compare(release, COMMAND_LINES, today, (line, released) -> false);
+        BackwardCompatibilityTest.compare(release, COMMAND_LINES, today, (line, released) -> false);
     }
 
     /**

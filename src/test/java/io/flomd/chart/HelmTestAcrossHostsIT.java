@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs {@code helm test} from a separate host, because the server trusts remote clients less than local ones. */
 @Tag("system")
 @Tag("release")
-class HelmTestOnHostsIT {
+class HelmTestAcrossHostsIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
     @TempDir

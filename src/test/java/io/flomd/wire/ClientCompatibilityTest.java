@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  * Replays recorded exchanges of FLoM's original client, and checks that flomd's codec parses the same answers and
  * writes the same requests as that client.
  */
-class ClientReactionsTest {
+class ClientCompatibilityTest {
     /** The longest answer that the original client reads. */
     private static final int CLIENT_LIMIT_BYTES = 1023;
 

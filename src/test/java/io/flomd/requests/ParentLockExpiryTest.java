@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Tests a race that the random scripts cannot check: a request is granted and then loses its lock before the client
  * reacts.
  */
-class LossAfterGrantTest {
+class ParentLockExpiryTest {
     private static final LockRequest ALPHA = LockRequest.of("alpha");
 
     @Test

@@ -28,7 +28,7 @@ import org.springframework.util.FileSystemUtils;
  */
 @Tag("system")
 @Tag("release")
-class NodeByNodeUpgradeIT {
+class RollingUpgradeIT {
     /**
      * The number of rounds. If it is more than one, the test first upgrades and rolls back all nodes repeatedly. Use
      * {@code -Dcluster.rounds=10} for a long run.

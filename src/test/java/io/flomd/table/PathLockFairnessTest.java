@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * A grant on an ancestor path overtakes the waiters below it, but is counted for only a limited number of them. Tests
  * which waiters are chosen when there are more than that.
  */
-class TreeOvertakingTest {
+class PathLockFairnessTest {
     private static final int LIMIT = LockTable.MAX_OVERTAKEN_PER_GRANT;
     private static final LockLimits ONE_OVERTAKING = TestLimits.of(1_000, 10_000, 10_000, 1, 1);
     private static final SessionId HOLDER = new SessionId(0, 1);

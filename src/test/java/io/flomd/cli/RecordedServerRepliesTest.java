@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
  * known bugs.
  */
 @MostlyWaits
-class ServerReactionsTest {
+class RecordedServerRepliesTest {
     private static final String RECORDING = "/transcripts/client_reactions_to_fake_server.json";
 
     /**

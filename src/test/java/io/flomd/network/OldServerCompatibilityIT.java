@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 @Tag("release")
 @Tag("together")
-class EarlierServersIT {
+class OldServerCompatibilityIT {
     private static final Path RELEASES = Path.of("src/test/resources/api");
     private static final Path LIBRARY = Path.of("target", "flomd-client.jar");
     private static final Duration START_LIMIT = Duration.ofMinutes(3);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The deprecated constructors and accessors of wire messages behave as they did in earlier releases. */
 @SuppressWarnings("deprecation")
-class FormerNamesTest {
+class DeprecatedApiTest {
     private static final byte[] BYTES = {'/', (byte) 0xc3, (byte) 0xa9};
     private static final String NAME = new String(BYTES, StandardCharsets.ISO_8859_1);
 

@@ -28,7 +28,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Checks that the alerts and the dashboard query only metrics, labels and label values that a real server exposes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class SeriesTest {
+class PrometheusQueriesTest {
     private final Scrape scrape = new Scrape();
 
     /**

@@ -23,7 +23,7 @@ import org.springframework.core.io.FileSystemResource;
  * Every type, option, meter and setting of an earlier release still exists, so programs written against it keep
  * working.
  */
-class KeptProgramInterfacesTest {
+class BackwardCompatibilityTest {
     /**
      * Matches additions that can break callers: an enum constant, a subtype of a sealed type, or an abstract method.
      */
@@ -40,7 +40,7 @@ class KeptProgramInterfacesTest {
     @ParameterizedTest
     @MethodSource("releases")
     void librariesStayCompatibleWithReleasedApi(Release release) throws Exception {
-        compare(release, "libraries.txt", Today.libraries(), KeptProgramInterfacesTest::breaksCallers);
+        compare(release, "libraries.txt", Today.libraries(), BackwardCompatibilityTest::breaksCallers);
     }
 
     private static boolean breaksCallers(String line, Set<String> released) {

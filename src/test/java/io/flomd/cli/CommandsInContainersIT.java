@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Tag("together")
-class ContainedCommandsIT {
+class CommandsInContainersIT {
     private static final int AT_ONCE = 4;
     private static final int LIMIT_SECONDS = 120;
     private static final List<String> SHELLS = List.of("dash", "bash", "busybox sh");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Programs that were compiled against an earlier client library print the same output with today's library.
  * src/test/scripts/released-programs.sh compiles them and records their output.
  */
-class ReleasedProgramsIT {
+class OldClientProgramsIT {
     private static final Path LIBRARY = Path.of("target", "flomd-client.jar");
 
     /** A program, with the output that it printed with the library of its release. */
@@ -30,7 +30,7 @@ class ReleasedProgramsIT {
     }
 
     static Stream<Program> programs() {
-        return Release.all().stream().flatMap(ReleasedProgramsIT::programs);
+        return Release.all().stream().flatMap(OldClientProgramsIT::programs);
     }
 
     private static Stream<Program> programs(Release release) {

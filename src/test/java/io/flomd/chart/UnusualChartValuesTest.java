@@ -14,7 +14,7 @@ import tools.jackson.databind.json.JsonMapper;
  * its own message.
  */
 @Tag("slow")
-class ValueFormsTest {
+class UnusualChartValuesTest {
     static List<ChartValue> values() {
         return ChartValue.all();
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Tag("release")
-class SeveralLocksOfNodesIT {
+class MultiLockClusterIT {
     private static final int KILLS = Integer.getInteger("kills", 3);
     private static final Duration PAUSE = Duration.ofSeconds(Integer.getInteger("pause", 0));
     private static final int CALLERS = 4;

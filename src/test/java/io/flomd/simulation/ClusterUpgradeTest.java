@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * Simulates a rolling upgrade to a release with one more table level. The level must rise only when all nodes support
  * it.
  */
-class NextLevelTest {
+class ClusterUpgradeTest {
     private static final int SIMULATIONS = 15;
     private static final int NEXT = LockTable.NEWEST_LEVEL + 1;
     /** The classes that must be recompiled because the compiler inlines {@code LockTable.NEWEST_LEVEL} into them. */

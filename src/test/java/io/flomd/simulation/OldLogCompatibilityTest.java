@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * Tests that a cluster can continue from a log that was written by a release without table levels, while random faults
  * occur.
  */
-class EarlierLogTest {
+class OldLogCompatibilityTest {
     private static final Path LOG = Path.of("src/test/resources/golden/cluster-log-level-1.txt");
     private static final int SIMULATIONS = 20;
 

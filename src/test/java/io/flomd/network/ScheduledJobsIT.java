@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("system")
 @Tag("release")
-class KeptJobsIT {
+class ScheduledJobsIT {
     private static final int MINUTES = Integer.getInteger("minutes", 2);
     private static final int HOSTS = 5;
     private static final int PORT = 28_015;
