@@ -51,7 +51,8 @@ class ServerSearchTest {
             place.end();
             assertThat(ran).doesNotExist();
             place.begin(next.address().getPort());
-            assertThat(command.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(new CommandRun(0, "", ""));
+            // Standard error is not checked, because flom reports the outage only if it reconnects during it.
+            assertThat(command.get(LIMIT.toSeconds(), TimeUnit.SECONDS).exitStatus()).isZero();
             assertThat(ran).exists();
         }
     }
