@@ -36,7 +36,7 @@ record CommandContext(
         if (home != null && home.indexOf(NO_TEXT) >= 0) {
             // The home directory could not be decoded, so the path names a different directory. Fail here, because the
             // user's configuration would otherwise be skipped silently.
-            throw new InvalidPathException(home, "bytes that are no text");
+            throw new InvalidPathException(home, "cannot be decoded as text");
         }
         return new CommandContext(
                 environment,

@@ -59,7 +59,7 @@ final class CommandLine {
             }
         }
         if (next < args.length && !args[next].isEmpty() && isTypographicDash(args[next].charAt(0))) {
-            throw failure("Unknown option " + args[next] + "; type its dash again, it is not that of the keyboard");
+            throw failure("Unknown option " + args[next] + "; it starts with a typographic dash, so retype it with '-'");
         }
     }
 
@@ -81,7 +81,7 @@ final class CommandLine {
             // FLoM ignores the value of a flag, as in --version=1.
             add(option, spelling, null);
         } else {
-            throw failure(spelling + " takes no value; write it alone or leave it out");
+            throw failure(spelling + " takes no value; use it alone or omit it");
         }
     }
 
@@ -114,7 +114,7 @@ final class CommandLine {
         String word = next < args.length ? args[next] : null;
         if (option.syntax == Syntax.OPTIONAL_ATTACHED) {
             if (word != null && millis(word) != null) {
-                throw failure("The time of " + spelling + " has to be attached: " + spelling + "=" + word);
+                throw failure("The time for " + spelling + " must follow an equals sign: " + spelling + "=" + word);
             }
             return null;
         }

@@ -202,11 +202,11 @@ final class CommandSettings {
      */
     static @Nullable String mistakeIn(String name) {
         if (name.equals(DEFAULT_RESOURCE)) {
-            return "'" + name + "' is what commands without a name lock: leave it out";
+            return "'" + name + "' is the default resource, which is locked when no name is given; omit it";
         }
         if (name.startsWith("-")) {
             return "'" + EscapedText.of(name)
-                    + "' looks like an option, and no name stands before it; one lock of this name is '"
+                    + "' looks like an option, so the name may be missing; for a lock with this name, use '"
                     + EscapedText.of(UserInputName.of(name).text()) + "'";
         }
         return UserInputName.mistake(name);
@@ -238,8 +238,8 @@ final class CommandSettings {
             throw CommandFailure.error("Configuration is not valid, cannot go on!")
                     .because(
                             missing.label() + " is missing"
-                                    + (unknownTlsKey == null ? "" : ", and " + unknownTlsKey + " is no key")
-                                    + "; allowed are all of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or none of them");
+                                    + (unknownTlsKey == null ? "" : ", and " + unknownTlsKey + " is not a known key")
+                                    + "; set all of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or none of them");
         }
     }
 

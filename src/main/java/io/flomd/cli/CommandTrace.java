@@ -66,7 +66,7 @@ final class CommandTrace implements ClientObserver {
             return new FileOutputStream(Path.of(settings.commandTraceFile).toFile(), settings.appendTraceFile);
         } catch (IOException e) {
             output.err(
-                    "Warning: trace file '" + settings.commandTraceFile + "' cannot be opened; trace goes to stderr");
+                    "Warning: trace file '" + settings.commandTraceFile + "' cannot be opened; tracing to stderr");
             return null;
         }
     }
@@ -167,7 +167,7 @@ final class CommandTrace implements ClientObserver {
 
     @Override
     public void onDiscoveryIgnored(InetSocketAddress from) {
-        step("discover_udp: datagram from " + text(from) + " is no valid answer and is ignored");
+        step("discover_udp: datagram from " + text(from) + " is not a valid response and is ignored");
     }
 
     @Override

@@ -39,7 +39,7 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         Long millis = equals < 0 ? null : CommandLine.millis(time);
         if (millis == null || millis < 1 || millis > CommandLine.MAX_LONG_TIME_MILLIS) {
             throw CommandFailure.error("flom: --extend: '" + EscapedText.of(value)
-                    + "' is an invalid value; allowed is what --take has printed, and a time, as KEY=2h");
+                    + "' is an invalid value; expected the key that --take printed and a time, such as KEY=2h");
         }
         String key = key("--extend", value.substring(0, equals));
         OptionValues.warnIfBare("--extend", time, context.output());
@@ -88,7 +88,7 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         String key = line.strip().split(" ", 2)[0];
         if (!KEY.matcher(key).matches()) {
             throw CommandFailure.error("flom: " + source + ": '" + EscapedText.of(line)
-                    + "' is an invalid value; allowed is what --take has printed");
+                    + "' is an invalid value; expected the key that --take printed");
         }
         return key;
     }
@@ -98,7 +98,7 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
             return ExitStatus.OK;
         }
         context.output()
-                .err("flom: the lock is not there any more: its time was over, or it was released or taken away");
+                .err("flom: the lock is no longer held: it expired, or was released or revoked");
         return ExitStatus.LOCK_GONE;
     }
 }

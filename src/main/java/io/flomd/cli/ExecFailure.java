@@ -17,7 +17,7 @@ final class ExecFailure {
             ".", "alias", "cd", "eval", "exec", "export", "for", "if", "set", "source", "trap", "ulimit", "umask",
             "unset", "until", "while", "{", "!");
 
-    private static final String FOR_A_SHELL = "; a line for a shell is run by: sh -c 'LINE'";
+    private static final String FOR_A_SHELL = "; to run a shell command, use sh -c 'COMMAND'";
 
     private ExecFailure() {}
 
@@ -41,9 +41,9 @@ final class ExecFailure {
         if (word.indexOf(' ') >= 0 || word.indexOf('=') > 0 || SHELL_WORDS.contains(word)) {
             advice = FOR_A_SHELL;
         } else if (new File(word).isFile()) {
-            advice = "; the file in this folder is ./" + word;
+            advice = "; to run the file in the current directory, use ./" + word;
         }
-        return "there is no program '" + word + "' in PATH" + advice;
+        return "cannot find program '" + word + "' in PATH" + advice;
     }
 
     private static String reason(File file, String name) {
@@ -51,10 +51,10 @@ final class ExecFailure {
             return "'" + name + "' is a directory";
         }
         if (!file.exists()) {
-            return "there is no file '" + name + "'";
+            return "cannot find file '" + name + "'";
         }
         if (!file.canExecute()) {
-            return "'" + name + "' has no permission to be executed; chmod +x gives it";
+            return "'" + name + "' is not executable; set the permission with chmod +x";
         }
         return "the system cannot execute '" + name + "'" + mistakeInFirstLine(file);
     }
@@ -71,11 +71,11 @@ final class ExecFailure {
             return "";
         }
         if (line.endsWith("\r")) {
-            return ": its lines end as on Windows; save it with those of Unix";
+            return ": it has Windows line endings; convert them to Unix line endings";
         }
         String interpreter = line.substring(2).strip().split("[ \t]", 2)[0];
         return new File(interpreter).canExecute()
                 ? ""
-                : ": its first line names '" + interpreter + "', which is no program of this host";
+                : ": its interpreter '" + interpreter + "' is missing or not executable";
     }
 }

@@ -39,7 +39,7 @@ final class FileValues extends SettingValues {
     String text(Option option) throws CommandFailure {
         String text = conf.text(option.requireKey());
         if (text != null && TextFileDecoder.isQuoted(text)) {
-            throw invalid(option, "the text alone, without quotes around it");
+            throw invalid(option, "written without quotes");
         }
         return text;
     }

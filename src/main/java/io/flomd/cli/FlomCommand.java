@@ -66,7 +66,7 @@ public final class FlomCommand {
             Output.ofProcess()
                     .err(
                             "flom: the path '" + EscapedText.of(e.getInput())
-                                    + "' has bytes or characters that this locale does not know; LC_ALL=C.UTF-8 knows every character");
+                                    + "' contains bytes or characters that are invalid in this locale; try LC_ALL=C.UTF-8");
             return ExitStatus.GENERIC_ERROR;
         } catch (RuntimeException | Error e) {
             // An uncaught exception would exit with status 1, which could be mistaken for the command's own status.
@@ -130,7 +130,7 @@ public final class FlomCommand {
             case QUIESCE_EXIT, IMMEDIATE_EXIT ->
                 shutdownServer(settings, trace, settings.action == Action.IMMEDIATE_EXIT);
             case DEBUG_FEATURE -> {
-                output.err("flom: there is no debug feature '"
+                output.err("flom: unknown debug feature '"
                         + EscapedText.of(String.valueOf(line.text(Options.DEBUG_FEATURE))) + "'");
                 yield ExitStatus.DEBUG_FEATURE_FAILED;
             }
@@ -167,7 +167,7 @@ public final class FlomCommand {
         String id = MachineId.read();
         if (id == null) {
             throw CommandFailure.error(
-                    "flom: this host has no machine id in /var/lib/dbus/machine-id or /etc/machine-id");
+                    "flom: this host has no machine ID in /var/lib/dbus/machine-id or /etc/machine-id");
         }
         output.out(id);
         return ExitStatus.OK;
@@ -202,7 +202,7 @@ public final class FlomCommand {
             }
             // The key could not be printed, so nobody would be able to release the lock later. Release it now.
             releaseKey(settings, trace, key);
-            throw CommandFailure.error("flom: the key cannot be written to stdout; the lock is released");
+            throw CommandFailure.error("flom: cannot write the key to stdout; the lock was released");
         }
     }
 
@@ -225,7 +225,7 @@ public final class FlomCommand {
         List<String> words = settings.line.words();
         if (words.isEmpty()) {
             throw CommandFailure.withStatus(ExitStatus.UNABLE_TO_EXECUTE_COMMAND, "No command to execute!")
-                    .because("name a lock and a command, as in: flom -r /backup -- ./backup. See flom --help");
+                    .because("specify a lock and a command, for example: flom -r /backup -- ./backup. See flom --help");
         }
         printNameHints(settings);
         UnlockedFallback fallback =

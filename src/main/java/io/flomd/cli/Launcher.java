@@ -127,7 +127,7 @@ final class Launcher implements Runnable, StartedCommand {
             thread.start();
             return launcher;
         } catch (IOException gone) {
-            throw new IllegalStateException("the script that started this process is gone", gone);
+            throw new IllegalStateException("the script that started this process has exited", gone);
         }
     }
 

@@ -22,7 +22,7 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
         int lease = (int) time(Options.LEASE, line.number(Options.LEASE), usualLease);
         int take = (int) time(Options.TAKE, line.number(Options.TAKE), DEFAULT_TAKE_MILLIS);
         if (settings.action == Action.TAKE && line.text(Options.LEASE) != null) {
-            throw mistake("--take=TIME says how long the lock is held; leave out the time of --lease");
+            throw mistake("--take=TIME sets how long the lock is held; omit the time from --lease");
         }
         if (line.has(Options.TAKE_OVER)) {
             checkTakeOver();
@@ -42,7 +42,7 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
         }
         if (millis.longValue() < 1) {
             throw mistake(option + ": '" + line.text(option)
-                    + "' is an invalid value; allowed is a time of 1ms or more, as 10m");
+                    + "' is an invalid value; expected a time of at least 1ms, such as 10m");
         }
         return millis.longValue();
     }
@@ -50,32 +50,32 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
     private void checkTakeOver() throws CommandFailure {
         String reason = line.text(Options.REASON);
         if (reason == null || reason.isBlank()) {
-            throw mistake("--take-over needs a reason: --reason TEXT. The holder and the log are told");
+            throw mistake("--take-over requires --reason TEXT, which is sent to the holder and logged");
         }
         if (line.has(Options.UNDER)) {
-            throw mistake("--take-over takes a lock from others, and --under runs under your own; use one of them");
+            throw mistake("--take-over revokes another client's lock, and --under runs under your own; use only one of them");
         }
         if (settings.resourceNames.size() > 1 || !settings.resourceName().type().hasModes()) {
-            throw mistake("--take-over takes one lock, as /backup");
+            throw mistake("--take-over requires a single plain lock, such as /backup");
         }
     }
 
     private void checkTimes(long keep, long hold) throws CommandFailure {
         if (hold > 0 && keep > hold) {
             throw mistake("--keep=" + TimeWithUnit.of(keep) + " is longer than --hold=" + TimeWithUnit.of(hold)
-                    + "; allowed is the same time or less");
+                    + "; the keep time must not exceed the hold time");
         }
         if (line.has(Options.KEEP_IF) && keep == 0) {
             throw mistake("--keep-if has no effect without --keep=TIME");
         }
         for (ResourceName name : settings.resourceNames) {
             if (keep > 0 && !canBeKept(name)) {
-                throw mistake("--keep: each client gets an element of its own of '" + name
-                        + "', and no time keeps it; allowed are one lock, as /backup, and units, as licences[5]");
+                throw mistake("--keep is not supported for '" + name
+                        + "', which gives each client its own element; use a plain lock, such as /backup, or a semaphore, such as licences[5]");
             }
         }
         if (!settings.resourceCreate && settings.resourceTimeoutMillis != 0) {
-            throw mistake("a lease does not wait until others create the resource: -e no needs -o 0, or no lease");
+            throw mistake("a request with a lease cannot wait for the resource to be created; use -e no with -o 0, or without a lease");
         }
     }
 

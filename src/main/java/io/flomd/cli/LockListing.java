@@ -124,7 +124,7 @@ final class LockListing {
             // The difference is negative if the server's clock was set back.
             return time.isNegative() ? Duration.ZERO : time;
         } catch (DateTimeException e) {
-            throw new IOException("it has an invalid time", e);
+            throw new IOException("it contains an invalid time", e);
         }
     }
 

@@ -166,7 +166,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         String word = words.get(0);
         String path = context.environment().getOrDefault("PATH", "/bin:/usr/bin");
         boolean isUnnamed = settings.resourceName().text().equals(CommandSettings.DEFAULT_RESOURCE);
-        String advice = isUnnamed && words.size() > 1 ? "; if this is the name of the lock, write -r " + word : "";
+        String advice = isUnnamed && words.size() > 1 ? "; if this is the name of the lock, use -r " + word : "";
         output.err("flom: " + EscapedText.of(ExecFailure.reason(word, path) + advice));
         output.warning("Unable to execute command '" + word + "'");
     }
@@ -195,12 +195,12 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     public synchronized void accept(LockLoss loss) {
         lossReported |= !hasExited && tree != null;
         terminate("flom: the lock on resource '" + settings.resourceName() + "' is lost: " + loss.detail() + "; "
-                + (settings.terminatesOnLoss() ? "terminating the command" : "the command goes on without it"));
+                + (settings.terminatesOnLoss() ? "terminating the command" : "the command continues without it"));
     }
 
     private synchronized void onHoldExpired() {
         isHoldExpired = terminate("flom: resource '" + settings.resourceName()
-                + "': the time of --hold is over; terminating the command");
+                + "': the --hold time has expired; terminating the command");
     }
 
     /**

@@ -118,7 +118,7 @@ record NamedLocks(CommandSettings settings, Output output) {
             output.err("flom: warning: " + unsupported(option, settings.resourceName()) + "; it is ignored");
         } else if (supporters(option) > 1 && settings.line.texts(option).size() == 1 && isBetweenNames(given)) {
             output.err("flom: warning: " + given.spelling() + " " + EscapedText.of(String.valueOf(given.value()))
-                    + " applies to all names; write it before the first name, or give each name its own");
+                    + " applies to all names; put it before the first name, or give each name its own");
         }
     }
 

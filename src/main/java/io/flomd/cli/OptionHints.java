@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Suggests corrections for mistakes in the command line, including those that users of {@code flock} tend to make. */
 final class OptionHints {
     private static final String SEE_HELP = "flom --help lists the options";
-    private static final String TIMEOUT = "to limit the wait, write -o with a unit, as in -o 30s";
-    private static final String NO_WAIT = "to fail at once if the lock is busy, write -o 0";
-    private static final String SHARED = "for a shared lock, write -l PR";
+    private static final String TIMEOUT = "to limit the wait, use -o with a unit, as in -o 30s";
+    private static final String NO_WAIT = "to fail immediately if the lock is busy, use -o 0";
+    private static final String SHARED = "for a shared lock, use -l PR";
     private static final String EXCLUSIVE = "a lock is exclusive by default (-l EX)";
     private static final long DAY_MILLIS = 24 * 3_600_000;
     /** Maximum number of wrong, missing or swapped letters in a misspelled option. */
@@ -42,14 +42,14 @@ final class OptionHints {
             case "--nonblock", "--nb", "--nonblocking", "--no-wait", "--nowait", "--try" -> NO_WAIT;
             case "--shared", "--read" -> SHARED;
             case "--exclusive", "--write" -> EXCLUSIVE;
-            case "-E", "--conflict-exit-code" -> "to choose the exit status of a busy lock, write --busy-status=N";
+            case "-E", "--conflict-exit-code" -> "to set the exit status for a busy lock, use --busy-status=N";
             case "-u", "--unlock" ->
-                "--release-key=KEY releases the lock of --take, and --release=NAME revokes any lock";
-            case "--command" -> "to run a shell command, write -- sh -c 'COMMAND'";
-            case "--name", "--lock", "--resource" -> "to name the lock, write -r NAME";
-            case "--host", "--server" -> "to name the server, write -a HOST";
-            case "--ttl" -> "--hold=TIME limits the time of a command, and --lease=TIME is the time to live of a lease";
-            case "--list", "--ls" -> "to list the locks, write --show";
+                "--release-key=KEY releases a lock reserved with --take, and --release=NAME revokes any lock";
+            case "--command" -> "to run a shell command, use -- sh -c 'COMMAND'";
+            case "--name", "--lock", "--resource" -> "to name the lock, use -r NAME";
+            case "--host", "--server" -> "to specify the server, use -a HOST";
+            case "--ttl" -> "--hold=TIME limits how long a command runs, and --lease=TIME is the time to live of a lease";
+            case "--list", "--ls" -> "to list the locks, use --show";
             default -> null;
         };
     }
@@ -118,13 +118,13 @@ final class OptionHints {
         }
         boolean meansQuiet = spelling.equals("-q") && value.startsWith("-");
         return spelling + " needs a whole number" + (option.argument == Argument.SECONDS ? " of seconds" : "")
-                + (meansQuiet ? "; to print nothing if the lock is busy, write --quiet" : "");
+                + (meansQuiet ? "; to print nothing if the lock is busy, use --quiet" : "");
     }
 
     static String forLargeNumber(Option option, String spelling, long max) {
         return option.argument == Argument.TIME
-                ? "the longest time for " + spelling + " is " + TimeWithUnit.of(max - max % DAY_MILLIS)
-                : "the largest number for " + spelling + " is " + max;
+                ? "the maximum time for " + spelling + " is " + TimeWithUnit.of(max - max % DAY_MILLIS)
+                : "the maximum value for " + spelling + " is " + max;
     }
 
     /**
@@ -151,7 +151,7 @@ final class OptionHints {
      * seconds.
      */
     static String forBareTime(String spelling, long millis) {
-        return "flom: warning: a number without a unit is milliseconds, so " + spelling + " is " + millis + "ms. Write "
+        return "flom: warning: a number without a unit means milliseconds, so " + spelling + " is " + millis + "ms. Use "
                 + millis + "s for seconds, or " + millis + "ms to silence this warning";
     }
 }

@@ -64,7 +64,7 @@ final class OptionRules {
                 first = given;
             } else if (action(first) != action(given)
                     || !String.valueOf(first.value()).equals(String.valueOf(given.value()))) {
-                throw refusal(describe(first) + " and " + describe(given) + " are two actions; run flom once for each");
+                throw refusal(describe(first) + " and " + describe(given) + " are separate actions; run flom once for each");
             }
         }
         return first;
@@ -79,8 +79,8 @@ final class OptionRules {
         // --show takes one plain word, the resource name, which is not a command.
         int names = action(selector) == Action.SHOW && selector.value() == null ? 1 : 0;
         if (line.words().size() > names) {
-            throw refusal(describe(selector) + " runs no command, but '"
-                    + EscapedText.of(line.words().get(names)) + "' is one" + adviceOnCommand(selector));
+            throw refusal(describe(selector) + " does not run a command, but '"
+                    + EscapedText.of(line.words().get(names)) + "' was given" + adviceOnCommand(selector));
         }
     }
 
@@ -89,14 +89,14 @@ final class OptionRules {
             return "; -v prints the version, and -V is verbose";
         }
         return action(selector) == Action.TAKE
-                ? "; --hold=TIME limits the time of a command"
+                ? "; --hold=TIME limits how long a command runs"
                 : adviceOnShutdown(selector);
     }
 
     private static String adviceOnShutdown(Given selector) {
         return action(selector) == Action.QUIESCE_EXIT || action(selector) == Action.IMMEDIATE_EXIT
                 ? "; " + selector.spelling()
-                        + " shuts the server down. For an exclusive lock, leave it out or write -l EX"
+                        + " shuts the server down. For an exclusive lock, omit it or use -l EX"
                 : "";
     }
 
@@ -107,12 +107,12 @@ final class OptionRules {
         }
         String advice = adviceOnShutdown(selector);
         if (given.option() == Options.RESOURCE_NAME && action(selector) == Action.SHOW) {
-            advice = "; write --show " + EscapedText.of(String.valueOf(given.value()));
+            advice = "; use --show " + EscapedText.of(String.valueOf(given.value()));
         } else if (given.option() == Options.HOLD && action(selector) == Action.TAKE) {
-            advice = "; --take=TIME limits the time of the lock";
+            advice = "; --take=TIME limits how long the lock is held";
         }
         return refusal(given.spelling() + " has no effect with " + describe(selector)
-                + (advice.isEmpty() ? "; leave it out" : advice));
+                + (advice.isEmpty() ? "; omit it" : advice));
     }
 
     private static Option selectorOf(Action action) {

@@ -90,8 +90,8 @@ final class OptionValues extends SettingValues {
             if (mistake != null) {
                 throw CommandFailure.error(message(Options.STATUS, mistake))
                         .because(
-                                "a status is CASE=NUMBER with a number of 0 to 255, as busy=0,no-server=75; the cases are busy,"
-                                        + " no-server, lost and replaced, with --show NAME also held, kept and free");
+                                "expected CASE=NUMBER with a number from 0 to 255, such as busy=0,no-server=75; the cases are busy,"
+                                        + " no-server, lost and replaced, plus held, kept and free with --show NAME");
             }
         }
         if (!settings.statuses.isEmpty()) {
@@ -127,7 +127,7 @@ final class OptionValues extends SettingValues {
         String text = line.text(option);
         if (text != null && text.isBlank() && SERVERS.contains(option)) {
             // An empty host usually comes from an unset shell variable, and Java would resolve it to localhost.
-            throw invalid(option, "the address of a server, not empty");
+            throw invalid(option, "a non-empty server address");
         }
         return text;
     }

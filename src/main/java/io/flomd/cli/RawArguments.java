@@ -98,7 +98,7 @@ final class RawArguments {
                 boolean pair = i > 0 && Character.isHighSurrogate(word.charAt(i - 1));
                 if (Character.isLowSurrogate(word.charAt(i)) && !pair) {
                     throw CommandFailure.error(
-                            "option parsing failed: word " + number + " of the command line is not UTF-8");
+                            "option parsing failed: argument " + number + " is not valid UTF-8");
                 }
             }
         }

@@ -22,7 +22,7 @@ record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
         String reason = line.text(Options.REASON);
         if (reason == null || reason.isBlank()) {
             throw CommandFailure.error(
-                    "flom: --release needs a reason: --reason TEXT. The holder and the log are told");
+                    "flom: --release requires --reason TEXT, which is sent to the holder and logged");
         }
         String path = "/api/v1/locks/" + HttpCall.encode(token(String.valueOf(line.text(Options.RELEASE))));
         ServiceHttp.Answer answer = http.asOperator("DELETE", path + "?reason=" + HttpCall.encode(reason));
@@ -64,7 +64,7 @@ record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
         }
         if (holders.size() > 1) {
             throw CommandFailure.error("flom: --release: '" + EscapedText.of(lock) + "' has " + holders.size()
-                    + " holders; write the token of one: "
+                    + " holders; specify one by its token: "
                     + holders.stream()
                             .map(holder -> EscapedText.of(holder.token() + " (" + holder.client() + ")"))
                             .collect(Collectors.joining(", ")));

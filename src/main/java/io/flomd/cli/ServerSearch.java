@@ -67,7 +67,7 @@ final class ServerSearch {
         String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
         String message = EscapedText.of(String.valueOf(why.getMessage()));
         context.output()
-                .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; looking for a server for "
+                .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; retrying for up to "
                         + TimeWithUnit.of(limitMillis));
     }
 

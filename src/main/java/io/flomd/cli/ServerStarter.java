@@ -74,13 +74,13 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
 
     private void start(FlomClient client) {
         if (settings.unicastAddress != null && settings.unicastServer() instanceof ServerAddress.Cluster) {
-            throw failure("several servers are named, and one that is started alone is none of them", null);
+            throw failure("several servers are specified, and a temporary server cannot replace a cluster", null);
         }
         Path jar = jar();
         if (jar == null) {
             throw failure(
-                    "flomd.jar is not beside flom.jar; -a HOST says where a server is, " + JAR_VARIABLE
-                            + " where flomd.jar is",
+                    "flomd.jar was not found next to flom.jar; specify a server with -a HOST, or set " + JAR_VARIABLE
+                            + " to the path of flomd.jar",
                     null);
         }
         checkAddress();
@@ -94,9 +94,9 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
             }
             context.output()
                     .err(
-                            "flom: no server answers, and one is started on this host; flom --show and flom --console look at it");
+                            "flom: no server responded, so one is being started on this host; inspect it with flom --show or flom --console");
             if (settings.mountPointVfs != null) {
-                context.output().err("flom: warning: this server mounts no file system for -m; use flom --show");
+                context.output().err("flom: warning: this server does not mount a file system for -m; use flom --show");
             }
             awaitServer(client, jar);
         } catch (IOException e) {
@@ -113,7 +113,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
             return;
         }
         if (settings.unicastAddress != null && !isLocalHost(settings.unicastAddress)) {
-            throw failure("address " + settings.unicastAddress + " is not of this host", null);
+            throw failure("address " + settings.unicastAddress + " does not belong to this host", null);
         }
         int port = settings.unicastAddress == null ? settings.multicastPort : settings.unicastPort;
         if (port < 1 || port > MAX_PORT) {
@@ -135,7 +135,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
             } else if (!alive) {
                 Files.deleteIfExists(file(HTTP));
                 throw failure(
-                        "the server that was started ended with status " + server.exitValue() + "; " + log(), null);
+                        "the temporary server exited with status " + server.exitValue() + "; " + log(), null);
             }
             try {
                 Thread.sleep(CONNECT_INTERVAL_MILLIS);
@@ -146,13 +146,13 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
         }
         server.destroy();
         throw failure(
-                "the server that was started does not answer after " + START_LIMIT_SECONDS + " s; " + log(), null);
+                "the temporary server did not respond within " + START_LIMIT_SECONDS + " s; " + log(), null);
     }
 
     private String log() {
         return settings.daemonTraceFile == null
-                ? "--daemon-trace-file=FILE keeps what it says"
-                : "file '" + settings.daemonTraceFile + "' has what it said";
+                ? "use --daemon-trace-file=FILE to save its log"
+                : "see its log in '" + settings.daemonTraceFile + "'";
     }
 
     private static boolean connects(FlomClient client) {

@@ -58,7 +58,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
                 throw refusal();
             }
             String message = EscapedText.of(response.problem().detail());
-            throw CommandFailure.error("flom: " + url + " answered with HTTP status " + status()
+            throw CommandFailure.error("flom: " + url + " responded with HTTP status " + status()
                     + (message.isEmpty() ? "" : ": " + message));
         }
 
@@ -86,12 +86,12 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         }
 
         CommandFailure unreadable(IOException cause) {
-            return CommandFailure.error("flom: the answer of " + url + " cannot be read: " + cause.getMessage());
+            return CommandFailure.error("flom: the response from " + url + " cannot be read: " + cause.getMessage());
         }
 
         CommandFailure refusal() {
-            return CommandFailure.error("flom: " + url + (token == null ? " needs a token" : " does not take the token")
-                    + ". Run flom on the host of the service or in its container, as root or as the user of the service,"
+            return CommandFailure.error("flom: " + url + (token == null ? " requires a token" : " rejected the token")
+                    + ". Run flom on the server's host or in its container, as root or as the server's user,"
                     + " or set " + TOKEN_VARIABLE);
         }
     }
@@ -183,7 +183,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
             try {
                 return new Answer(service, url, call.send(), token, tls);
             } catch (IOException e) {
-                throw failure(url + " does not answer: " + ServiceUrl.reason(e));
+                throw failure(url + " did not respond: " + ServiceUrl.reason(e));
             }
         }
         throw failure(unreachable.toString());
@@ -240,14 +240,14 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         }
         if (!token.matches("[!-~]+")) {
             throw CommandFailure.error("flom: the value of " + TOKEN_VARIABLE
-                    + " is no token: it has a blank, a line break or a character beyond ASCII");
+                    + " is not a valid token: it contains a space, a line break or a non-ASCII character");
         }
         return token;
     }
 
     private CommandFailure failure(String what) {
-        return CommandFailure.error("flom: the service's HTTP view at " + what + "; --show-url, " + URL_VARIABLE
-                        + " or [Monitor]/ShowUrl say where it is")
+        return CommandFailure.error("flom: the HTTP API at " + what + "; set its address with --show-url, " + URL_VARIABLE
+                        + " or [Monitor]/ShowUrl")
                 .asNoServer(settings.status(ExitCase.NO_SERVER));
     }
 }

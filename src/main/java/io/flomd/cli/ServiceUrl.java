@@ -46,7 +46,7 @@ record ServiceUrl(String text) {
         try {
             url = new URL(text);
         } catch (MalformedURLException e) {
-            throw new MalformedURLException("it is no address as http://host:port");
+            throw new MalformedURLException("it is not a URL of the form http://host:port");
         }
         if (url.getPort() > MAX_PORT) {
             throw new MalformedURLException("its port is not between 1 and " + MAX_PORT);

@@ -28,19 +28,19 @@ final class SetHint {
     static @Nullable String of(String name) {
         String semaphore = UserInputName.semaphoreInsteadOf(name);
         if (semaphore != null) {
-            return "flom: '" + EscapedText.of(name) + "' is one lock, because it begins with a slash; -r '"
+            return "flom: '" + EscapedText.of(name) + "' is a single lock, because it begins with a slash; -r '"
                     + EscapedText.of(semaphore) + "' is a semaphore" + HIDE;
         }
         int elements = AmbiguousSet.elements(UserInputName.of(name));
         if (elements > 0) {
             return "flom: '" + name + "' is a set of " + elements + " elements: " + elements
-                    + " commands run at once, each with an element as last argument; -r /" + name + " is one lock"
+                    + " commands run at once, each with an element as its last argument; -r /" + name + " is a single lock"
                     + HIDE;
         }
         if (name.indexOf('.') < 0 || !name.matches(LIKE_A_SET)) {
             return null;
         }
-        return "flom: '" + name + "' is one lock, because elements of a set have only letters and digits; -r "
-                + name.replaceAll("[-_]", "") + " is a set, of which each command gets an element" + HIDE;
+        return "flom: '" + name + "' is a single lock, because set elements can contain only letters and digits; -r "
+                + name.replaceAll("[-_]", "") + " is a set that gives each command one element" + HIDE;
     }
 }

@@ -102,7 +102,7 @@ abstract class SettingValues {
         settings.unicastAddress = text(UNICAST_ADDRESS, settings.unicastAddress);
         for (String host :
                 Objects.requireNonNullElse(settings.unicastAddress, "-").split(",", -1)) {
-            require(!host.isBlank(), UNICAST_ADDRESS, "a host, or several with one comma between them");
+            require(!host.isBlank(), UNICAST_ADDRESS, "a host or a comma-separated list of hosts");
         }
         settings.unicastPort = number(UNICAST_PORT, settings.unicastPort);
         settings.multicastAddress = text(MULTICAST_ADDRESS, settings.multicastAddress);
@@ -110,7 +110,7 @@ abstract class SettingValues {
         String mountPoint = text(MOUNT_POINT_VFS);
         if (mountPoint != null) {
             File directory = Path.of(mountPoint).toFile();
-            require(directory.isDirectory() && directory.canRead(), MOUNT_POINT_VFS, "a directory that can be read");
+            require(directory.isDirectory() && directory.canRead(), MOUNT_POINT_VFS, "a readable directory");
             settings.mountPointVfs = mountPoint;
         }
     }
@@ -124,7 +124,7 @@ abstract class SettingValues {
             } catch (SocketException e) {
                 exists = false;
             }
-            require(exists, NETWORK_INTERFACE, "the name of a network interface of this host");
+            require(exists, NETWORK_INTERFACE, "the name of a network interface on this host");
             settings.networkInterface = networkInterface;
         }
         settings.discoveryAttempts = number(DISCOVERY_ATTEMPTS, settings.discoveryAttempts);
@@ -215,7 +215,7 @@ abstract class SettingValues {
                     ? path
                     : Path.of(path).toRealPath().toString();
         } catch (IOException e) {
-            throw invalid(option, "a file that exists");
+            throw invalid(option, "an existing file");
         }
     }
 }

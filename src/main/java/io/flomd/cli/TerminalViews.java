@@ -33,7 +33,7 @@ final class TerminalViews {
             lines.add("This node is cut off from its cluster. The list is " + brief(listing.staleness()) + " old.");
         }
         if (listing.entries().isEmpty()) {
-            lines.add("No locks are held or awaited.");
+            lines.add("No locks are held, and no clients are waiting.");
             return lines;
         }
         TextTable table = new TextTable(COLUMNS);

@@ -68,7 +68,7 @@ public final class FlomConf {
         if (text.indexOf('\0') >= 0) {
             throw new FlomConfException(
                     Kind.MALFORMED,
-                    "file '" + file + "' has NUL characters, as UTF-16 without a byte order mark: save it as UTF-8");
+                    "file '" + file + "' contains NUL characters and may be UTF-16 without a byte order mark; save it as UTF-8");
         }
         return parse(text, file.toString());
     }
@@ -102,7 +102,7 @@ public final class FlomConf {
         for (String id : badEscapes) {
             Entry entry = Objects.requireNonNull(entries.get(id));
             if (FlomConfKey.of(entry.section(), entry.key()) != null) {
-                throw badValue(entry, "a text in which each backslash begins one of \\s \\t \\n \\r \\\\");
+                throw badValue(entry, "text in which each backslash begins one of \\s \\t \\n \\r \\\\");
             }
         }
     }
@@ -119,16 +119,16 @@ public final class FlomConf {
         if (stripped.charAt(0) == '[') {
             int close = stripped.indexOf(']');
             if (close < 2 || !stripped.substring(close + 1).isBlank()) {
-                throw malformed(line, "'" + text + "' is not a section, which looks like [Name]");
+                throw malformed(line, "'" + text + "' is not a valid section header; expected [Name]");
             }
             return stripped.substring(1, close);
         }
         int equals = stripped.indexOf('=');
         if (equals < 1) {
-            throw malformed(line, "'" + text + "' is neither a section [Name], nor Key=Value, nor a comment with #");
+            throw malformed(line, "'" + text + "' is not a [Section] header, a Key=Value pair or a # comment");
         }
         if (section == null) {
-            throw malformed(line, "'" + text + "' stands before the first section");
+            throw malformed(line, "'" + text + "' appears before the first section");
         }
         String key = stripped.substring(0, equals).stripTrailing();
         String written = stripped.substring(equals + 1).stripLeading();

@@ -18,12 +18,12 @@ public final class InvisibleCharacterCheck {
      */
     public static @Nullable String of(String name) {
         if (!name.equals(name.stripTrailing())) {
-            return "blanks at its end, which make another name of it";
+            return "trailing whitespace, which makes it a different name";
         }
         // Check for ASCII first, because the normalizer is slow to load its tables.
         return isAscii(name) || Normalizer.isNormalized(name, Normalizer.Form.NFC)
                 ? null
-                : "accents apart from their letters, as macOS saves them, which make another name of it";
+                : "decomposed accents (as macOS saves them), which make it a different name";
     }
 
     private static boolean isAscii(String name) {

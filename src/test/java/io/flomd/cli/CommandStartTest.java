@@ -40,9 +40,9 @@ class CommandStartTest {
         CommandRun ended = CommandRun.in(dir, noJar, "-s", dir.resolve("s").toString(), "--", "true");
         assertThat(ended.exitStatus()).isEqualTo(99);
         assertThat(ended.err())
-                .startsWith("flom: no server answers, and one is started on this host")
+                .startsWith("flom: no server responded, so one is being started on this host")
                 .contains("\nflom: resource '_RESOURCE': no server at socket ")
-                .contains("; no server could be started: the server that was started ended with status 1;")
+                .contains("; no server could be started: the temporary server exited with status 1;")
                 .contains("--daemon-trace-file")
                 .contains("\nflom_client_connect: ret_cod=-2 ");
     }

@@ -292,7 +292,7 @@ class FlomCommandTest {
     void startsNoServerWhenSeveralAddressesAreGiven() {
         CommandRun run = CommandRun.of("-a", "127.0.0.1:1,127.0.0.1:2", "-o", "0", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
-        assertThat(run.err()).contains("no server could be started: several servers are named");
+        assertThat(run.err()).contains("no server could be started: several servers are specified");
     }
 
     @Test

@@ -74,7 +74,7 @@ class FlomScriptIT extends FlomScriptFixture {
     void rejectsOptionWithInvalidUtf8() throws Exception {
         CommandRun run = script.run("flom -r \"$(printf 'a\\377')\" -- echo ran");
         assertThat(run)
-                .isEqualTo(new CommandRun(99, "", "option parsing failed: word 8 of the command line is not UTF-8\n"));
+                .isEqualTo(new CommandRun(99, "", "option parsing failed: argument 8 is not valid UTF-8\n"));
     }
 
     @Test
@@ -139,8 +139,8 @@ class FlomScriptIT extends FlomScriptFixture {
         assertThat(run.err())
                 .startsWith("flom: resource '/backup': no server at socket none: ")
                 .contains(
-                        "; no server could be started: flomd.jar is not beside flom.jar; -a HOST says where a server is,"
-                                + " FLOMD_JAR where flomd.jar is\nflom_client_connect: ret_cod=-2 ");
+                        "; no server could be started: flomd.jar was not found next to flom.jar; specify a server with -a HOST,"
+                                + " or set FLOMD_JAR to the path of flomd.jar\nflom_client_connect: ret_cod=-2 ");
     }
 
     @Test
@@ -149,7 +149,7 @@ class FlomScriptIT extends FlomScriptFixture {
                 script.run("export FLOM_JAVA_OPTS='-Xms100m -Xmx10m'", "exec " + FlomScript.PATH + " echo ran");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.out()).isEmpty();
-        assertThat(run.err()).endsWith("ended without a word; nothing was run\n");
+        assertThat(run.err()).endsWith("exited unexpectedly; the command was not run\n");
     }
 
     @ParameterizedTest
@@ -169,9 +169,9 @@ class FlomScriptIT extends FlomScriptFixture {
     void reportsWhereJavaWasNotFound() throws Exception {
         assertThat(script.run("export JAVA_HOME=/nonexistent", "flom -- echo ran"))
                 .isEqualTo(
-                        new CommandRun(99, "", "flom: no java in /nonexistent/bin, where JAVA_HOME says that it is\n"));
+                        new CommandRun(99, "", "flom: cannot find java in /nonexistent/bin; check JAVA_HOME\n"));
         assertThat(script.run("unset JAVA_HOME", "PATH=/nonexistent", "flom -- echo ran"))
-                .isEqualTo(new CommandRun(99, "", "flom: no java in PATH\n"));
+                .isEqualTo(new CommandRun(99, "", "flom: cannot find java in PATH\n"));
     }
 
     @Test
@@ -200,7 +200,7 @@ class FlomScriptIT extends FlomScriptFixture {
         assertThat(script.run("flom -- ./without")).satisfies(run -> {
             assertThat(run.exitStatus()).isEqualTo(97);
             assertThat(run.err())
-                    .contains("flom: the system cannot execute './without': its first line names '/nonexistent', which")
+                    .contains("flom: the system cannot execute './without': its interpreter '/nonexistent' is missing")
                     .contains("Unable to execute command './without'");
         });
         assertThat(script.run("flom -- ./plain ran")).isEqualTo(new CommandRun(127, "ran\n", ""));
@@ -470,7 +470,7 @@ class FlomScriptIT extends FlomScriptFixture {
         script = new FlomScript(dir, server.address().getPort());
         CommandRun run = script.run("flom -r /backup --take >&-");
         assertThat(run.exitStatus()).isEqualTo(99);
-        assertThat(run.err()).isEqualTo("flom: the key cannot be written to stdout; the lock is released\n");
+        assertThat(run.err()).isEqualTo("flom: cannot write the key to stdout; the lock was released\n");
         assertThat(script.run("flom -r /backup -o 0 -- echo free").out()).isEqualTo("free\n");
     }
 

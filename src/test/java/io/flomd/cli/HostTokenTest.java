@@ -156,7 +156,7 @@ class HostTokenTest {
             CommandRun run = flom(words);
             assertThat(run.exitStatus()).isEqualTo(99);
             assertThat(run.err())
-                    .contains(" needs a token. Run flom on the host of the service or in its container, as root or as ")
+                    .contains(" requires a token. Run flom on the server's host or in its container, as root or as ")
                     .endsWith("or set FLOM_TOKEN\n");
         }
     }

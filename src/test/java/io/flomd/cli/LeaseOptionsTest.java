@@ -94,26 +94,26 @@ class LeaseOptionsTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "--lease=0 -- true | --lease: '0' is an invalid value; allowed is a time of 1ms or more, as 10m",
-                "--keep=-1 -- true | --keep: '-1' is an invalid value; allowed is a time of 1ms or more, as 10m",
-                "--hold 0s -- true | --hold: '0s' is an invalid value; allowed is a time of 1ms or more, as 10m",
-                "--take=0 | --take: '0' is an invalid value; allowed is a time of 1ms or more, as 10m",
-                "--keep=50m --hold=10m -- true | --keep=50m is longer than --hold=10m; allowed is the same time or less",
-                "--keep=1001ms --hold=1s -- true | --keep=1001ms is longer than --hold=1s; allowed is the same time or less",
-                "-r a.b --keep=1m -- true | --keep: each client gets an element of its own of 'a.b', and no time keeps it;"
-                        + " allowed are one lock, as /backup, and units, as licences[5]",
-                "-r _s_a[1] --keep=1m -- true | --keep: each client gets an element of its own of '_s_a[1]', and no time keeps"
-                        + " it; allowed are one lock, as /backup, and units, as licences[5]",
-                "-r _t_%H[1] --keep=1m -- true | --keep: each client gets an element of its own of '_t_%H[1]', and no time keeps"
-                        + " it; allowed are one lock, as /backup, and units, as licences[5]",
-                "-e no --lease -- true | a lease does not wait until others create the resource: -e no needs -o 0, or no"
+                "--lease=0 -- true | --lease: '0' is an invalid value; expected a time of at least 1ms, such as 10m",
+                "--keep=-1 -- true | --keep: '-1' is an invalid value; expected a time of at least 1ms, such as 10m",
+                "--hold 0s -- true | --hold: '0s' is an invalid value; expected a time of at least 1ms, such as 10m",
+                "--take=0 | --take: '0' is an invalid value; expected a time of at least 1ms, such as 10m",
+                "--keep=50m --hold=10m -- true | --keep=50m is longer than --hold=10m; the keep time must not exceed the hold time",
+                "--keep=1001ms --hold=1s -- true | --keep=1001ms is longer than --hold=1s; the keep time must not exceed the hold time",
+                "-r a.b --keep=1m -- true | --keep is not supported for 'a.b', which gives each client its own element;"
+                        + " use a plain lock, such as /backup, or a semaphore, such as licences[5]",
+                "-r _s_a[1] --keep=1m -- true | --keep is not supported for '_s_a[1]', which gives each client its own"
+                        + " element; use a plain lock, such as /backup, or a semaphore, such as licences[5]",
+                "-r _t_%H[1] --keep=1m -- true | --keep is not supported for '_t_%H[1]', which gives each client its own"
+                        + " element; use a plain lock, such as /backup, or a semaphore, such as licences[5]",
+                "-e no --lease -- true | a request with a lease cannot wait for the resource to be created; use -e no with -o 0, or without a"
                         + " lease",
-                "-e no -o 5s --keep=1m -- true | a lease does not wait until others create the resource: -e no needs -o 0,"
-                        + " or no lease",
+                "-e no -o 5s --keep=1m -- true | a request with a lease cannot wait for the resource to be created; use -e no with -o 0,"
+                        + " or without a lease",
                 "--keep-if=success -- true | --keep-if has no effect without --keep=TIME",
-                "--take --lease=1m | --take=TIME says how long the lock is held; leave out the time of --lease",
-                "--release-key= | --release-key: '' is an invalid value; allowed is what --take has printed",
-                "--release-key=key | --release-key: 'key' is an invalid value; allowed is what --take has printed",
+                "--take --lease=1m | --take=TIME sets how long the lock is held; omit the time from --lease",
+                "--release-key= | --release-key: '' is an invalid value; expected the key that --take printed",
+                "--release-key=key | --release-key: 'key' is an invalid value; expected the key that --take printed",
             })
     void explainsInvalidLeaseOptions(String args, String message) {
         assertThat(CommandRun.of(args.split(" "))).isEqualTo(new CommandRun(99, "", "flom: " + message + "\n"));

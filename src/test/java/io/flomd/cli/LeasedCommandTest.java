@@ -113,7 +113,7 @@ class LeasedCommandTest {
         }
         assertThat(hanging.get(60, TimeUnit.SECONDS))
                 .isEqualTo(new CommandRun(
-                        95, "", "flom: resource '/import': the time of --hold is over; terminating the command\n"));
+                        95, "", "flom: resource '/import': the --hold time has expired; terminating the command\n"));
     }
 
     @Test
@@ -132,7 +132,7 @@ class LeasedCommandTest {
                         4,
                         "",
                         "flom: the lock on resource '/import' is lost: it was held for the 200 ms that it was asked for; the"
-                                + " command goes on without it\n"));
+                                + " command continues without it\n"));
     }
 
     @Test
@@ -149,7 +149,7 @@ class LeasedCommandTest {
                 .isEqualTo(new CommandRun(
                         1,
                         "",
-                        "flom: the lock is not there any more: its time was over, or it was released or taken away\n"));
+                        "flom: the lock is no longer held: it expired, or was released or revoked\n"));
     }
 
     @Test

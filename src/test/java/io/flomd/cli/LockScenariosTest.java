@@ -233,7 +233,7 @@ class LockScenariosTest {
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err())
                 .matches(
-                        "flom: --release: '/shared' has 2 holders; write the token of one: \\d+ \\(.* sh\\[\\d+\\]\\), \\d+"
+                        "flom: --release: '/shared' has 2 holders; specify one by its token: \\d+ \\(.* sh\\[\\d+\\]\\), \\d+"
                                 + " \\(.*\\)\n");
         assertThat(flom("--release", token("/shared"), "--reason=test").exitStatus())
                 .isZero();
@@ -323,10 +323,10 @@ class LockScenariosTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--extend=KEY=5m -- true | --extend runs no command, but 'true' is one",
-                "--extend=KEY=5m --release-key=KEY | --extend and --release-key are two actions",
-                "--release=/a --reason=test true | --release runs no command",
-                "--show /a true | --show runs no command, but 'true' is one",
+                "--extend=KEY=5m -- true | --extend does not run a command, but 'true' was given",
+                "--extend=KEY=5m --release-key=KEY | --extend and --release-key are separate actions",
+                "--release=/a --reason=test true | --release does not run a command",
+                "--show /a true | --show does not run a command, but 'true' was given",
                 "-x -r /backup -- true | -x shuts the server down"
             })
     void rejectsCommandLineThatRequestsTwoActions(String line, String message) {
@@ -341,10 +341,10 @@ class LockScenariosTest {
     void rejectsParentKeyWhenMalformedOrCombinedWithTakeover() {
         assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
                         .err())
-                .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; allowed is what --take has printed\n");
+                .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; expected the key that --take printed\n");
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "--under=key", "--", "true")
                         .err())
-                .endsWith("use one of them\n");
+                .endsWith("use only one of them\n");
     }
 
     @Test
@@ -399,7 +399,7 @@ class LockScenariosTest {
                 .contains("resource '/a' has no element 'red'");
         assertThat(flom("-r", "/a", "-r", "/b", "--take-over", "--reason=test", "--", "true")
                         .err())
-                .isEqualTo("flom: --take-over takes one lock, as /backup\n");
+                .isEqualTo("flom: --take-over requires a single plain lock, such as /backup\n");
     }
 
     @Test
@@ -512,7 +512,7 @@ class LockScenariosTest {
         assertThat(flom("--show", "/demo").out()).contains("(lease, 119 min left)");
         assertThat(flom("--extend", key).err())
                 .isEqualTo("flom: --extend: '" + key
-                        + "' is an invalid value; allowed is what --take has printed, and a time, as KEY=2h\n");
+                        + "' is an invalid value; expected the key that --take printed and a time, such as KEY=2h\n");
         assertThat(flom("--release-key", key).exitStatus()).isZero();
         assertThat(flom("--extend", key + "=2h").exitStatus()).isEqualTo(1);
     }

@@ -102,7 +102,7 @@ class LockedCommandRunnerTest {
                     "-c",
                     "sleep 0.4; echo yes > " + done + "; exit 3");
             assertThat(run.exitStatus()).isEqualTo(3);
-            assertThat(run.err()).endsWith("; the command goes on without it\n");
+            assertThat(run.err()).endsWith("; the command continues without it\n");
         }
         assertThat(done).hasContent("yes");
     }

@@ -64,9 +64,9 @@ class NameHintsTest {
                 "\u201cbackup\u201d | '\u201cbackup\u201d' has quotes around it | leave them out",
                 "\u201ebackup\u201c | '\u201ebackup\u201c' has quotes around it | leave them out",
                 "\"\" | the name is empty | as in -r /backup",
-                "-- | '--' looks like an option, and no name stands before it | one lock of this name is '/--'",
-                "-o | '-o' looks like an option | one lock of this name is '/-o'",
-                "_RESOURCE | '_RESOURCE' is what commands without a name lock | leave it out",
+                "-- | '--' looks like an option, so the name may be missing | for a lock with this name, use '/--'",
+                "-o | '-o' looks like an option | for a lock with this name, use '/-o'",
+                "_RESOURCE | '_RESOURCE' is the default resource, which is locked when no name is given | omit it",
             })
     void explainsInvalidNameAndSuggestsCorrection(String typed, String beginning, String end) {
         assertThat(CommandSettings.mistakeIn(typed)).startsWith(beginning).endsWith(end);
@@ -76,10 +76,10 @@ class NameHintsTest {
     void warnsAboutInvisibleCharacters() {
         assertThat(errOf("/backup\r"))
                 .startsWith(
-                        "Warning: the name is '/backup\\r', with blanks at its end, which make another name of it\n");
+                        "Warning: the name is '/backup\\r', with trailing whitespace, which makes it a different name\n");
         assertThat(errOf("/gro\u0308\u00dfe"))
                 .startsWith("Warning: ")
-                .contains("with accents apart from their letters");
+                .contains("with decomposed accents");
         assertThat(errOf("/gr\u00f6\u00dfe")).doesNotContain("Warning");
     }
 
@@ -108,8 +108,8 @@ class NameHintsTest {
         int elements = set.split("\\.").length;
         assertThat(SetHint.of(set))
                 .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
-                        + " commands run at once, each with an element as last argument; -r /" + set
-                        + " is one lock (--name-hint=no hides this line)");
+                        + " commands run at once, each with an element as its last argument; -r /" + set
+                        + " is a single lock (--name-hint=no hides this line)");
     }
 
     @ParameterizedTest
@@ -120,8 +120,8 @@ class NameHintsTest {
     void warnsWhenSetLikeNameIsParsedAsSingleLock(String name, String set) {
         assertThat(SetHint.of(name))
                 .isEqualTo("flom: '" + name
-                        + "' is one lock, because elements of a set have only letters and digits; -r " + set
-                        + " is a set, of which each command gets an element (--name-hint=no hides this line)");
+                        + "' is a single lock, because set elements can contain only letters and digits; -r " + set
+                        + " is a set that gives each command one element (--name-hint=no hides this line)");
     }
 
     @ParameterizedTest

@@ -19,19 +19,19 @@ class OptionHintsTest {
                 "--quantity=2 job | did you mean --resource-quantity?",
                 "--frobnicate | flom --help lists the options",
                 "-lease job | long options have two dashes: --lease",
-                "--timeout 10 job | to limit the wait, write -o with a unit, as in -o 30s",
-                "-w 10 /tmp/lock job | to limit the wait, write -o with a unit, as in -o 30s",
-                "-n -r /a -- job | -n must be the name of a network interface of this host; to fail at once if the lock is busy, write -o 0",
-                "-r /a -s -- job | -s needs a value: -s FILE; for a shared lock, write -l PR",
+                "--timeout 10 job | to limit the wait, use -o with a unit, as in -o 30s",
+                "-w 10 /tmp/lock job | to limit the wait, use -o with a unit, as in -o 30s",
+                "-n -r /a -- job | -n must be the name of a network interface on this host; to fail immediately if the lock is busy, use -o 0",
+                "-r /a -s -- job | -s needs a value: -s FILE; for a shared lock, use -l PR",
                 "-r /a -e -- job | -e must be yes or no; a lock is exclusive by default (-l EX)",
-                "-E 0 job | to choose the exit status of a busy lock, write --busy-status=N",
-                "-r /a -c job | -c names a configuration file; to run a shell command, write -- sh -c 'COMMAND'",
-                "-q -r /a job | -q needs a whole number; to print nothing if the lock is busy, write --quiet",
+                "-E 0 job | to set the exit status for a busy lock, use --busy-status=N",
+                "-r /a -c job | -c names a configuration file; to run a shell command, use -- sh -c 'COMMAND'",
+                "-q -r /a job | -q needs a whole number; to print nothing if the lock is busy, use --quiet",
                 "--reason --take-over -r /a job | --reason needs a value: --reason TEXT",
                 "-l shared job | -l must be EX (exclusive), PR (shared), NL, CR, CW or PW, or the long name of one",
                 "--kill-mode=process job | --kill-mode must be all or mixed",
-                "--keep=366d job | the longest time for --keep is 365d",
-                "-o 30d job | the longest time for -o is 24d",
+                "--keep=366d job | the maximum time for --keep is 365d",
+                "-o 30d job | the maximum time for -o is 24d",
             })
     void suggestsCorrectionForCommonMistakes(String args, String hint) {
         CommandRun run = CommandRun.of(args.split(" "));
@@ -70,7 +70,7 @@ class OptionHintsTest {
                 "--extend=kkkkkkkkkkkkkkkkkkkkkk="
             })
     void warnsAboutATimeWithoutAUnit(String option) {
-        assertThat(withoutServer(option + "3600").err()).contains(" is 3600ms. Write 3600s for seconds");
+        assertThat(withoutServer(option + "3600").err()).contains(" is 3600ms. Use 3600s for seconds");
         assertThat(withoutServer(option + "3600ms").err()).doesNotContain("warning");
     }
 
@@ -85,7 +85,7 @@ class OptionHintsTest {
         assertThat(CommandRun.of("-s", "/nonexistent/socket", "-d", "0", "-r", "/teams/red[2]", "--take")
                         .err())
                 .startsWith(
-                        "flom: '/teams/red[2]' is one lock, because it begins with a slash; -r 'teams/red[2]' is a semaphore");
+                        "flom: '/teams/red[2]' is a single lock, because it begins with a slash; -r 'teams/red[2]' is a semaphore");
     }
 
     @Test

@@ -145,7 +145,7 @@ class OptionPairsTest {
     private static boolean isRefusedAtRunTime(OptionRun run, boolean isDown) {
         return run.exitStatus() == 99
                 && run.err().contains(isDown ? "does not apply, because" : "flom: ")
-                && !run.err().contains("no machine id");
+                && !run.err().contains("no machine ID");
     }
 
     /** Adds the trace to standard error if an option has sent it to a file. */

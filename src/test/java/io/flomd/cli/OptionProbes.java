@@ -230,7 +230,7 @@ final class OptionProbes {
                 UNIQUE_ID,
                 "",
                 Scene.FREE,
-                seen -> seen.run().out().matches("\\w+\n") || seen.run().err().contains("no machine id"));
+                seen -> seen.run().out().matches("\\w+\n") || seen.run().err().contains("no machine ID"));
         add(SIGNAL_LIST, "", Scene.FREE, prints("SIGHUP"));
         add(VERSION, "", Scene.FREE, prints("package version"));
         add(HELP, "", Scene.FREE, prints("Usage:"));

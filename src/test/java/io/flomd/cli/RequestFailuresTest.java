@@ -37,7 +37,7 @@ class RequestFailuresTest {
         assertThat(err).endsWith("\n");
         List<String> causes = err.lines()
                 .filter(line -> line.startsWith("flom: "))
-                .filter(line -> !line.contains("; looking for a server for "))
+                .filter(line -> !line.contains("; retrying for up to "))
                 .toList();
         assertThat(causes).hasSize(1);
         return causes.get(0).substring("flom: ".length());
@@ -203,17 +203,17 @@ class RequestFailuresTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "DIR/none | there is no file 'DIR/none'",
+                "DIR/none | cannot find file 'DIR/none'",
                 "DIR | 'DIR' is a directory",
-                "DIR/plain | 'DIR/plain' has no permission to be executed; chmod +x gives it",
-                "plain | 'DIR/plain' has no permission to be executed; chmod +x gives it",
-                "none | there is no program 'none' in PATH",
-                "pom.xml | there is no program 'pom.xml' in PATH; the file in this folder is ./pom.xml",
-                "a b | there is no program 'a b' in PATH; a line for a shell is run by: sh -c 'LINE'",
-                "A=b | there is no program 'A=b' in PATH; a line for a shell is run by: sh -c 'LINE'",
-                "source | there is no program 'source' in PATH; a line for a shell is run by: sh -c 'LINE'",
-                "windows | the system cannot execute 'DIR/windows': its lines end as on Windows; save it with those of Unix",
-                "lost | the system cannot execute 'DIR/lost': its first line names '/none/sh', which is no program of this host",
+                "DIR/plain | 'DIR/plain' is not executable; set the permission with chmod +x",
+                "plain | 'DIR/plain' is not executable; set the permission with chmod +x",
+                "none | cannot find program 'none' in PATH",
+                "pom.xml | cannot find program 'pom.xml' in PATH; to run the file in the current directory, use ./pom.xml",
+                "a b | cannot find program 'a b' in PATH; to run a shell command, use sh -c 'COMMAND'",
+                "A=b | cannot find program 'A=b' in PATH; to run a shell command, use sh -c 'COMMAND'",
+                "source | cannot find program 'source' in PATH; to run a shell command, use sh -c 'COMMAND'",
+                "windows | the system cannot execute 'DIR/windows': it has Windows line endings; convert them to Unix line endings",
+                "lost | the system cannot execute 'DIR/lost': its interpreter '/none/sh' is missing or not executable",
                 "binary | the system cannot execute 'DIR/binary'",
             })
     void explainsWhyCommandCannotBeExecuted(String word, String cause) throws IOException {
@@ -233,9 +233,9 @@ class RequestFailuresTest {
     void suggestsResourceOptionWhenLockNameIsGivenAsCommand() {
         try (TestServer server = new TestServer()) {
             int port = server.address().getPort();
-            String missing = "there is no program 'none' in PATH";
+            String missing = "cannot find program 'none' in PATH";
             assertThat(causeAt(port, "none", "true"))
-                    .isEqualTo(missing + "; if this is the name of the lock, write -r none");
+                    .isEqualTo(missing + "; if this is the name of the lock, use -r none");
             assertThat(causeAt(port, "none")).isEqualTo(missing);
             assertThat(causeAt(port, "-r", "backup", "none", "true")).isEqualTo(missing);
         }

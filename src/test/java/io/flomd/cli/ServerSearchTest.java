@@ -72,7 +72,7 @@ class ServerSearchTest {
             assertThat(run.exitStatus()).isZero();
             assertThat(run.err())
                     .startsWith("flom: resource 'r': ")
-                    .endsWith("; looking for a server for 2m\n")
+                    .endsWith("; retrying for up to 2m\n")
                     .hasLineCount(1);
             assertThat(ran).exists();
         }
@@ -93,7 +93,7 @@ class ServerSearchTest {
             place.begin(port);
             CommandRun run = change.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(run.exitStatus()).isZero();
-            assertThat(run.err()).endsWith("; looking for a server for 2m\n").hasLineCount(1);
+            assertThat(run.err()).endsWith("; retrying for up to 2m\n").hasLineCount(1);
             assertThat(CommandRun.at(port, "-r", "r", "-o", "1m", "--", "true").exitStatus())
                     .isZero();
         }
@@ -106,9 +106,9 @@ class ServerSearchTest {
         CommandRun atPort = CommandRun.in(
                 dir, Map.of(), "-a", "127.0.0.1", "-p", Integer.toString(FreePorts.one()), "-o", "20ms", key);
         assertThat(atSocket.exitStatus()).isEqualTo(99);
-        assertThat(atSocket.err()).doesNotContain("started", "looking for");
+        assertThat(atSocket.err()).doesNotContain("started", "retrying");
         assertThat(atPort.exitStatus()).isEqualTo(99);
-        assertThat(atPort.err()).contains("looking for a server for 20ms").doesNotContain("started");
+        assertThat(atPort.err()).contains("retrying for up to 20ms").doesNotContain("started");
     }
 
     @ParameterizedTest
@@ -118,13 +118,13 @@ class ServerSearchTest {
         CommandRun run =
                 CommandRun.in(dir, Map.of("FLOMD_JAR", dir.resolve("none").toString()), words);
         assertThat(run.exitStatus()).isEqualTo(99);
-        assertThat(run.err()).contains("no server at").doesNotContain("looking for");
+        assertThat(run.err()).contains("no server at").doesNotContain("retrying");
     }
 
     @Test
     void stopsWaitingForServerWhenLockTimeoutExpires() throws Exception {
         CommandRun run = CommandRun.at(FreePorts.one(), "--reconnect-timeout=2m", "-o", "20ms", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
-        assertThat(run.err()).contains("; looking for a server for 20ms\n");
+        assertThat(run.err()).contains("; retrying for up to 20ms\n");
     }
 }

@@ -157,8 +157,8 @@ class ServerStarterIT {
         try (FlomProcess flom = flom("-d", "900", "-r", "/seen", "--", "sh", "-c", command)) {
             await().atMost(LIMIT).until(() -> Files.exists(held));
             assertThat(flom.err())
-                    .isEqualTo("flom: no server answers, and one is started on this host;"
-                            + " flom --show and flom --console look at it\n");
+                    .isEqualTo("flom: no server responded, so one is being started on this host;"
+                            + " inspect it with flom --show or flom --console\n");
             assertThat(flom("--show").await())
                     .satisfies(run -> assertThat(run.out()).contains("/seen"))
                     .satisfies(run -> assertThat(run.exitStatus()).isZero());

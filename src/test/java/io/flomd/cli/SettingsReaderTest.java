@@ -223,9 +223,9 @@ class SettingsReaderTest {
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/room \n[Daemon]\nUnicastAddress=127.0.0.1 \n");
         CommandRun run = run();
         assertThat(run.out()).contains("[Resource]/Name='/room '\n", "[Daemon]/UnicastAddress='127.0.0.1'\n");
-        assertThat(run.err()).contains("line 2: the value of [Resource]/Name is '/room ', with blanks at its end");
+        assertThat(run.err()).contains("line 2: the value of [Resource]/Name is '/room ', with trailing whitespace");
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/gro\u0308\u00DFe\n");
-        assertThat(run().err()).contains("with accents apart from their letters");
+        assertThat(run().err()).contains("with decomposed accents");
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/gr\u00F6\u00DFe\n");
         assertThat(run().err()).doesNotContain("Warning");
     }

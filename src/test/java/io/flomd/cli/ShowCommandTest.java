@@ -190,7 +190,7 @@ class ShowCommandTest {
         CommandRun run = CommandRun.of("--show-url", bad, "--show");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err())
-                .startsWith("flom: the service's HTTP view at " + bad)
+                .startsWith("flom: the HTTP API at " + bad)
                 .contains("FLOM_SHOW_URL");
         assertThat(run.err().lines()).hasSize(1);
     }
@@ -205,8 +205,8 @@ class ShowCommandTest {
                     .isEqualTo(new CommandRun(
                             99,
                             "",
-                            "flom: the value of FLOM_TOKEN is no token: it has a blank, a line break or a character beyond"
-                                    + " ASCII\n"));
+                            "flom: the value of FLOM_TOKEN is not a valid token: it contains a space, a line break or a non-ASCII"
+                                    + " character\n"));
         }
         assertThat(requests).isEmpty();
     }
@@ -232,7 +232,7 @@ class ShowCommandTest {
         }
         String withPassword = url.replace("//", "//ops:secret@");
         assertThat(CommandRun.of("--show-url", withPassword, "--show", "broken").err())
-                .isEqualTo("flom: " + url + "/locks/broken answered with HTTP status 500: answer to /locks/broken\n");
+                .isEqualTo("flom: " + url + "/locks/broken responded with HTTP status 500: answer to /locks/broken\n");
     }
 
     @Test
@@ -251,7 +251,7 @@ class ShowCommandTest {
         assertThat(requests).hasSize(1);
         assertThat(CommandRun.of("--show-url", "http://127.0.0.1:1,http://127.0.0.1:2", "--show")
                         .err())
-                .startsWith("flom: the service's HTTP view at http://127.0.0.1:1/locks cannot be reached: ")
+                .startsWith("flom: the HTTP API at http://127.0.0.1:1/locks cannot be reached: ")
                 .contains(", nor http://127.0.0.1:2/locks: ");
     }
 

@@ -85,7 +85,7 @@ class TerminalViewsTest {
         assertThat(table("{\"cutOffMillis\":90000,\"resources\":[],\"unknown\":[1]}", 80))
                 .containsExactly(
                         "This node is cut off from its cluster. The list is 1m30s old.",
-                        "No locks are held or awaited.");
+                        "No locks are held, and no clients are waiting.");
     }
 
     @Test

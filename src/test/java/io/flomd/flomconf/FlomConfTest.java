@@ -94,7 +94,7 @@ class FlomConfTest {
     void reportsInvalidEscapeAsBadValue(String value) {
         assertThatThrownBy(() -> parse("[Resource]\nName=" + value))
                 .hasMessage("flom.conf line 2: [Resource]/Name is '" + value
-                        + "', but must be a text in which each backslash begins one of \\s \\t \\n \\r \\\\")
+                        + "', but must be text in which each backslash begins one of \\s \\t \\n \\r \\\\")
                 .asInstanceOf(type(FlomConfException.class))
                 .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.BAD_VALUE));
     }
