@@ -137,7 +137,7 @@ class AccessRulesTest {
                     deny resource=units        ; units[5]       ; true
                     deny resource=units[*]     ; units[6]       ; false
                     """)
-    void deniesLockThatWouldCoverAForbiddenResource(String rule, String name, boolean allowed) {
+    void deniesLockOnPathOrSetThatContainsAForbiddenResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())
@@ -152,7 +152,7 @@ class AccessRulesTest {
                     allow resource=red|green   ; red.blue       ; false
                     allow resource=red.*       ; red.blue       ; true
                     """)
-    void allowsResourceOnlyWhenRuleMatchesItCompletely(String rule, String name, boolean allowed) {
+    void allowRuleMustMatchWholePathOrEveryElementOfSet(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule, "deny"))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())

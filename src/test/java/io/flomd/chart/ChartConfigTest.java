@@ -50,7 +50,7 @@ class ChartConfigTest {
     /** An Istio sidecar forwards all remote clients from 127.0.0.6. Only Linux has that address by default. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void doesNotTrustClientsForwardedByASidecar(CapturedOutput output) throws Exception {
+    void deniesLocalhostPrivilegesToClientsForwardedByASidecar(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             int http = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
             String list = "GET /locks HTTP/1.1\r\nHost: flomd\r\nConnection: close\r\n\r\n";

@@ -164,7 +164,7 @@ class ChartRefusalsTest {
     }
 
     @Test
-    void acceptsTheDefaultsOfApplicationYml() {
+    void acceptsConfigValuesCopiedFromDefaultApplicationYml() {
         Map<String, Object> all = Yamls.load(Chart.read(Path.of("application.yml")));
         Map<String, Object> flom = Yamls.map(all.get("flom"));
         // Remove these sections, because they contain settings that the chart manages itself and does not let the user

@@ -100,7 +100,7 @@ class ChartUpgradesTest {
     }
 
     @Test
-    void allowsUpgradeOfUmbrellaChartWithTwoServers() {
+    void allowsUpgradeWhenReleaseHasSecondServerFromAnotherSubchart() {
         String other = RELEASE_LABELS.replace("flomd-0.1.0", "reports-0.1.0");
         assertThat(Chart.renderValues(withOld("StatefulSet", "flomd-reports", other, "", "{}"))
                         .plain())

@@ -81,7 +81,7 @@ class HelmUpgradeIT {
      * must therefore stop before the upgrade.
      */
     @Test
-    void upgradesOldClusterByFirstScalingToZero() {
+    void upgradesFromIncompatibleReleaseByFirstStoppingAllPods() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
         String commands = block("helm/flomd/README.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
         int switchedOff = commands.indexOf("\n") + 1;

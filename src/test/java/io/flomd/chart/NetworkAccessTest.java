@@ -38,7 +38,7 @@ class NetworkAccessTest {
     }
 
     @Test
-    void allowsScrapingOnHttpPortByDefault() {
+    void allowsPrometheusToReachHttpPortByDefault() {
         NetworkPolicy policy = Chart.renderValues("""
                 networkPolicy:
                   enabled: true

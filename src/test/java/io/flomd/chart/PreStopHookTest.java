@@ -82,7 +82,7 @@ class PreStopHookTest {
         "1, 3, 2, 0, the other nodes are being deleted as well",
         "1, 2, 2, 1, two members can never spare one"
     })
-    void doesNotDelayShutdownUnnecessarily(
+    void letsPodStopAtOnceWhenWaitingWouldNotProtectQuorum(
             int ready, int members, int open, int readyPods, String reason) throws Exception {
         show(ready, members, open, readyPods);
         awaitEnd(start(3600));
@@ -110,7 +110,7 @@ class PreStopHookTest {
      * node's lease expires.
      */
     @Test
-    void delaysShutdownWhenPeerFailureIsDetectedLate() throws Exception {
+    void delaysShutdownWhenPeerPodIsDownButClusterHasNotNoticedYet() throws Exception {
         show(1, 3, 3, 1);
         start(3600);
         await().atMost(Duration.ofMinutes(1)).until(() -> scrapes.get() > 0);
@@ -153,7 +153,7 @@ class PreStopHookTest {
     }
 
     @Test
-    void usesShorterGracePeriodWhenLivenessProbeFails() {
+    void livenessFailureHasShorterGracePeriodThanNormalPodShutdown() {
         assertThat(CHART.pods().getSpec().getTerminationGracePeriodSeconds()).isEqualTo(3630);
         assertThat(CHART.container().getLivenessProbe().getTerminationGracePeriodSeconds())
                 .isEqualTo(30);

@@ -23,7 +23,7 @@ class RestrictedProfileTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void serverPodIsCompliantExceptForHostNetworking(String mode) {
+    void serverPodMeetsPodSecurityStandardUnlessItUsesHostNetwork(String mode) {
         List<String> violations = RestrictedProfile.violations(server(Chart.render(mode)));
         List<String> ofTheHost = List.of(
                 "host network",
@@ -44,7 +44,7 @@ class RestrictedProfileTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void helmTestPodIsCompliant(String mode) {
+    void helmTestPodMeetsRestrictedPodSecurityStandard(String mode) {
         assertThat(RestrictedProfile.violations(
                         Chart.render(mode).one(Pod.class).getSpec()))
                 .isEmpty();
@@ -58,7 +58,7 @@ class RestrictedProfileTest {
     }
 
     @Test
-    void staysCompliantWithDefaultServiceAccount() {
+    void meetsRestrictedProfileWhenPodUsesDefaultServiceAccount() {
         RenderedChart chart = Chart.renderValues("serviceAccount: {create: false}");
         assertThat(chart.every(ServiceAccount.class)).isEmpty();
         assertThat(server(chart).getServiceAccountName()).isEqualTo("default");
@@ -66,7 +66,7 @@ class RestrictedProfileTest {
     }
 
     @Test
-    void staysCompliantWhenOpenShiftChoosesTheUser() {
+    void serverPodMeetsPodSecurityStandardWhenOpenShiftAssignsUserId() {
         PodSpec pod =
                 server(Chart.renderValues("podSecurityContext: {runAsUser: null, runAsGroup: null, fsGroup: null}"));
         assertThat(pod.getSecurityContext().getRunAsUser()).isNull();
@@ -97,7 +97,7 @@ class RestrictedProfileTest {
             securityContext: {readOnlyRootFilesystem: false}               | flomd: root is written to
             extraVolumes: [{name: host, hostPath: {path: /}}]              | volume host
             """)
-    void detectsInsecureChartValues(String values, String violation) {
+    void reportsViolationWhenChartValuesMakeThePodInsecure(String values, String violation) {
         assertThat(RestrictedProfile.violations(server(Chart.renderValues(values))))
                 .containsExactly(violation);
     }

@@ -58,7 +58,7 @@ class SecretsTest {
      * running those hooks, so it cannot restore an old secret.
      */
     @Test
-    void createsSecretsOnlyThroughHelmHooksOnFirstInstall() {
+    void firstInstallCreatesSecretsInHelmHooksInsteadOfManifest() {
         RenderedChart chart = renderInCluster("cluster: {enabled: true}", "");
         assertThat(hooks(chart))
                 .containsExactlyInAnyOrder(
@@ -91,7 +91,7 @@ class SecretsTest {
     }
 
     @Test
-    void failsWhenSecretNameIsAlreadyTaken() {
+    void refusesToOverwriteSecretThatTheChartDidNotCreate() {
         assertThatThrownBy(() -> renderInCluster("", "flomd-tokens: {metadata: {name: flomd-tokens}}"))
                 .hasMessageContaining("the Secret flomd-tokens exists, but lacks the label")
                 .hasMessageContaining("tokens.existingSecret");

@@ -141,7 +141,7 @@ class CommandLineTest {
     }
 
     @Test
-    void acceptsUnicodeDashAsCommandName() throws CommandFailure {
+    void treatsEmDashAfterEndOfOptionsAsCommandName() throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"--", "\u2014"}).words()).containsExactly("\u2014");
     }
 
@@ -186,7 +186,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2147483647", "-2147483648"})
-    void acceptsFull32BitRange(String number) throws CommandFailure {
+    void acceptsSmallestAndLargestIntegerAsOptionValue(String number) throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"-o", number}).number(Options.RESOURCE_TIMEOUT))
                 .isEqualTo(Integer.valueOf(number));
     }

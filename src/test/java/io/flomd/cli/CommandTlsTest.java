@@ -83,7 +83,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void rejectsMachineIdThatDiffersFromCommonName() {
+    void rejectsServerWhoseIdDiffersFromCommonNameInItsCertificate() {
         try (TestServer server = TlsTestServer.start(authority.files("other"), false)) {
             assertFailed(
                     run(server, good, "--tls-check-peer-id=yes"),

@@ -89,7 +89,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void addsNoCommandArgumentForSimpleLock() {
+    void passesNoSetElementToCommandWhenLockIsNotOnASet() {
         Path out = dir.resolve("out");
         CommandRun.at(port, "-r", "foo", "--", "sh", "-c", "echo $# \"${FLOM_ELEMENT-unset}\" > " + out, "sh");
         assertThat(out).hasContent("0 unset");
@@ -213,7 +213,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void interimReplyDoesNotResetLockTimeout() {
+    void lockTimeoutDoesNotRestartWhenServerSaysToKeepWaiting() {
         // If each message restarted the timeout, the request would fail only after 5.5 seconds.
         try (ScriptedServer scripted = new ScriptedServer(first(2), new Pause(2500), later(24, 1))) {
             long begin = System.nanoTime();
@@ -289,7 +289,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void startsNoServerWhenSeveralAddressesAreGiven() {
+    void doesNotAutoStartServerWhenSeveralServerAddressesAreGiven() {
         CommandRun run = CommandRun.of("-a", "127.0.0.1:1,127.0.0.1:2", "-o", "0", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("no server could be started: several servers are specified");

@@ -38,7 +38,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void passesNameOfLockedElementToCommand() throws Exception {
+    void tellsCommandWhichElementOfResourceSetWasLocked() throws Exception {
         assertThat(script.run("flom -r a.b.c -- sh -c 'echo \"$FLOM_ELEMENT $FLOM_RESOURCE $*\"' x 'y  z'"))
                 .isEqualTo(new CommandRun(0, "a a.b.c y  z a\n", ""));
     }
@@ -215,7 +215,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void passesFileDescriptorsAndLeaksNone() throws Exception {
+    void commandInheritsCallersFileDescriptorsAndNoOthers() throws Exception {
         Files.writeString(dir.resolve("three"), "3\n");
         Files.writeString(dir.resolve("twelve"), "12\n");
         String list =
@@ -449,7 +449,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     /** An installation may have a new script together with an old jar. */
     @Test
-    void runsCommandWhenJarIsOlderThanScript() throws Exception {
+    void scriptRunsCommandWithJarFromEarlierRelease() throws Exception {
         Path java = Files.createDirectories(dir.resolve("old/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
@@ -464,7 +464,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void releasesLockWhenItsKeyCannotBePrinted() throws Exception {
+    void takeOptionReleasesLockWhenStdoutIsClosed() throws Exception {
         server.close();
         server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         script = new FlomScript(dir, server.address().getPort());

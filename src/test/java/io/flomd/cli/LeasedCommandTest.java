@@ -136,7 +136,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void releasesReservedLockByItsKey() {
+    void takeOptionPrintsKeyThatReleasesLockLater() {
         CommandRun first = flom("-r", "/deploy", "--take");
         assertThat(first.exitStatus()).isZero();
         assertThat(first.err()).isEmpty();
@@ -153,20 +153,20 @@ class LeasedCommandTest {
     }
 
     @Test
-    void printsWhichSetElementWasReserved() {
+    void takeOptionPrintsWhichElementOfTheSetWasLocked() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
         assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void reservedLockExpiresAfterRequestedDuration() {
+    void lockAcquiredWithTakeOptionExpiresAfterGivenDuration() {
         assertThat(flom("-r", "/deploy", "--take=1s").exitStatus()).isZero();
         await().until(() -> isFree("/deploy"));
     }
 
     @Test
-    void cannotReserveLockThatIsAlreadyHeld() {
+    void takeOptionFailsWhenLockIsAlreadyHeld() {
         assertThat(flom("-r", "/deploy", "--take").exitStatus()).isZero();
         CommandRun busy = flom("-r", "/deploy", "-o", "0", "--take");
         assertThat(busy.asTheOriginal())

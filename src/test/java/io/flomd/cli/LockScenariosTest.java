@@ -207,7 +207,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void canRetainLockOnlyWhenCommandSucceeds() {
+    void keepIfSuccessOptionKeepsLockAfterSuccessButNotAfterFailure() {
         String[] job = {"-r", "/once", "-o", "0", "--keep=1h", "--keep-if=success", "--", "sh", "-c", "exit 5"};
         assertThat(flom(job).exitStatus()).isEqualTo(5);
         job[job.length - 1] = "exit 0";
@@ -242,7 +242,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void acceptsReservationKeyUntilReservationIsReleased() throws Exception {
+    void commandsCanUseKeyOfParentLockUntilThatLockIsReleased() throws Exception {
         String key = flom("-r", "/prod", "--take").out();
         Job deploy = job("-r", "/prod/db", "--under", key);
         assertThat(Files.readString(deploy.file())).contains("FLOM_RESOURCE=/prod/db\n");
@@ -265,7 +265,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void failsWaitingCommandWhenParentLockIsReleased() throws Exception {
+    void commandWaitingForChildLockFailsWhenParentLockIsReleased() throws Exception {
         String key = flom("-r", "/stage", "--take").out();
         String inner = "/stage~" + token("/stage") + "/db";
         Job first = job("-r", "/stage/db", "--under", key);
@@ -283,7 +283,7 @@ class LockScenariosTest {
 
     /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
-    void sharesForciblyAcquiredLockWithNestedCommand() throws Exception {
+    void nestedCommandCanUseLockThatOuterCommandTookOver() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -338,7 +338,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsInvalidKeyForParentLock() {
+    void rejectsMalformedKeyThatShouldIdentifyParentLock() {
         assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
                         .err())
                 .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; expected the key that --take printed\n");
@@ -348,7 +348,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void refusesTakeoverWhenResourceCreationIsDisabled() {
+    void rejectsTakeOverOptionWhenResourceCreationIsTurnedOff() {
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
                         .err())
                 .endsWith("a take-over creates the resource if it does not exist\n");
@@ -361,7 +361,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void nestedCommandCanRunWhenServerIsUnreachable() {
+    void fallsBackToRunningWithoutLockEvenWhenParentLockKeyIsSet() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
@@ -449,7 +449,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void replacesWaitingRequestWithNewerRequestInSameGroup() throws Exception {
+    void newRequestReplacesWaitingRequestWithSameGroupOption() throws Exception {
         Job running = job("-r", "/production");
         CompletableFuture<CommandRun> old = waiter("/production", 0, "--group=web", "--", "true");
         CompletableFuture<CommandRun> next = CompletableFuture.supplyAsync(
@@ -506,7 +506,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void extendsLeaseOfReservedLock() {
+    void extendsLeaseUsingKeyPrintedByTakeOption() {
         String key = flom("-r", "/demo", "--take=1m").out().strip();
         assertThat(flom("--extend", key + "=2h")).isEqualTo(new CommandRun(0, "", ""));
         assertThat(flom("--show", "/demo").out()).contains("(lease, 119 min left)");
@@ -567,7 +567,7 @@ class LockScenariosTest {
 
     /** If a takeover gets no answer, the service may still have granted the lock, so the client must release it. */
     @Test
-    void releasesLockWhenTakeoverGetsNoResponse() throws Exception {
+    void releasesPossiblyGrantedLockWhenServerDoesNotAnswerTakeover() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -603,7 +603,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void letsJavaClientUseAndExtendReservation() throws Exception {
+    void javaClientCanTakeChildLockAndExtendLeaseFromAnotherClient() throws Exception {
         String key;
         try (FlomClient client = client()) {
             HeldLock stage = client.acquire(LockRequest.ofText("/program"));

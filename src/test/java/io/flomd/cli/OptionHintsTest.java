@@ -48,7 +48,7 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-V", "--quiet"})
-    void showsAnExampleIfThereIsNoCommand(String option) {
+    void showsUsageExampleWhenCommandToRunIsMissing(String option) {
         CommandRun run = CommandRun.of(option);
 
         assertThat(run.exitStatus()).isEqualTo(97);
@@ -76,12 +76,12 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-o3600", "-i3600", "-I3600", "--heartbeat=0"})
-    void doesNotWarnWhenTimeUnitIsUnnecessary(String option) {
+    void doesNotWarnAboutMissingTimeUnitForShortOptionsOrZero(String option) {
         assertThat(withoutServer(option).err()).doesNotContain("warning");
     }
 
     @Test
-    void warnsWhenLockNameOnlyResemblesASemaphore() {
+    void warnsThatNameWithLeadingSlashIsNotASemaphore() {
         assertThat(CommandRun.of("-s", "/nonexistent/socket", "-d", "0", "-r", "/teams/red[2]", "--take")
                         .err())
                 .startsWith(

@@ -35,7 +35,7 @@ class OuterCommandTest {
                 "text=$(" + INNER + "); true",
                 INNER + " & wait"
             })
-    void detectsThatParentProcessIsWaiting(String command) throws IOException {
+    void nestedFlomDetectsThatOuterFlomIsWaitingForIt(String command) throws IOException {
         assertThat(waiting(command, MARK)).isEqualTo(MARK);
     }
 
@@ -47,12 +47,12 @@ class OuterCommandTest {
                 "(" + INNER + " | cat) & sleep 600 | cat",
                 "(" + INNER + " &)"
             })
-    void ignoresParentProcessThatIsNotWaiting(String command) throws IOException {
+    void nestedCommandIgnoresOuterCommandThatIsNotWaitingForIt(String command) throws IOException {
         assertThat(waiting(command, null)).isNull();
     }
 
     @Test
-    void returnsNullWhenCommandIsNotNested() {
+    void findsNoOuterCommandWhenFlomWasNotStartedByAnotherFlom() {
         assertThat(OuterCommand.waiting(ProcessHandle.current().pid(), null)).isNull();
     }
 

@@ -59,7 +59,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void explainsServerThatIsShuttingDown() {
+    void namesShutdownAsPossibleCauseWhenServerDropsRequest() {
         assertThat(causeFrom(new ScriptedServer.Close()))
                 .isEqualTo(
                         "resource '/backup': server HOST:PORT closed the connection without an answer: it is shutting"

@@ -67,7 +67,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void printsDefaultsLikeOriginalFlom() {
+    void printsSameDefaultSettingsAsOriginalFlom() {
         CommandRun run = run();
         assertThat(run.out()).isEqualTo(DEFAULTS);
         assertThat(run.asTheOriginal().err()).isEqualTo("No command to execute!\n");

@@ -97,7 +97,7 @@ class TerminalIT {
     }
 
     @Test
-    void ctrlCReachesProcessesOutsideForegroundGroup() throws Exception {
+    void ctrlCStopsChildProcessesThatLeftForegroundProcessGroup() throws Exception {
         start("cd " + dir, "flom -r foo -- timeout 600 sh -c 'echo $$ > pid; echo > started; exec sleep 600'");
         awaitFile("started");
         ProcessHandle sleep = ProcessHandle.of(

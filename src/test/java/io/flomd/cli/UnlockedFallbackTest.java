@@ -61,7 +61,7 @@ class UnlockedFallbackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"red.green.blue", "_s_invoice[1]"})
-    void refusesFallbackWhenCommandNeedsValueFromServer(String name) {
+    void refusesToRunWithoutLockWhenCommandNeedsValueFromServer(String name) {
         CommandRun run = flom(FreePorts.one(), "-r " + name);
 
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -92,7 +92,7 @@ class UnlockedFallbackTest {
     }
 
     @Test
-    void refusesFallbackWhenOnlyHttpPortIsUnreachable() {
+    void doesNotRunCommandWithoutLockWhenOnlyHttpPortIsUnreachable() {
         try (TestServer server = server();
                 TestClient holder = server.connect()) {
             holder.lock("/job");

@@ -59,7 +59,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void blocksOtherClientsWhileChildLockOutlivesParent(boolean hasLease) throws Exception {
+    void childLockBlocksOtherClientsEvenAfterParentIsReleased(boolean hasLease) throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         HeldLock child = client(hasLease).acquire(DB.under(parent));
         CompletableFuture<HeldLock> sibling = client(hasLease).acquireAsync(DB.under(parent));
@@ -92,7 +92,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void childLockKeepsItsRequestedName(boolean hasLease) throws Exception {
+    void childLockReportsTheResourceNameThatTheCallerRequested(boolean hasLease) throws Exception {
         LockRequest devices = LockRequest.of("red.green.blue");
         HeldLock green = client(true).acquire(devices.withElement("green"));
         HeldLock parent = client(true).acquire(PROD);
@@ -113,7 +113,7 @@ class ChildLocksTest extends ClientFixture {
      * name directly.
      */
     @Test
-    void preventsLockingChildTwiceThroughItsInternalName() throws Exception {
+    void childLockConflictsWithSameLockRequestedByOlderClient() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
@@ -148,7 +148,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void canFallBackToOrdinaryLockOutsideParentPath() throws Exception {
+    void grantsLockOutsideParentPathOnlyWhenParentIsOptional() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(PROD);
         String key = owner.key().orElseThrow();

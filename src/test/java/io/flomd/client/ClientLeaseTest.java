@@ -219,7 +219,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void resendsRequestAfterObserverThrows() throws Exception {
+    void acquiresLockEvenIfOnSentCallbackThrowsOnce() throws Exception {
         AtomicInteger failures = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -239,7 +239,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void doesNotResetResponseTimeoutWhenLeaseExpires() throws Exception {
+    void requestToFrozenServerTimesOutOnScheduleEvenIfLeaseExpires() throws Exception {
         Duration limit = Duration.ofSeconds(5);
         try (FlomClient client =
                 new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()))
@@ -296,7 +296,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void revokesAbandonedLeaseWhenServerIsBack() throws Exception {
+    void endsLeaseLostDuringOutageOnceServerIsReachableAgain() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             List<LockLoss> losses = losses(client.acquire(REQUEST));
             firstPlace.freeze();
@@ -421,7 +421,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void backsOffWhenServerFailsDuringLockHandover() throws Exception {
+    void backsOffWhenServerFailsWhileClientIsDetachingFromItsLocks() throws Exception {
         AtomicInteger changes = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -528,7 +528,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void keepsLockWhenServerRefusesMinimumHoldTime() throws Exception {
+    void keepsLockWhenServerRejectsMinimumHoldTimeAsTooLong() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -547,7 +547,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void releasesLockEvenIfHoldTimeIsRejected() throws Exception {
+    void releasesLockEvenIfServerRejectsMinimumHoldTimeAsTooLong() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);

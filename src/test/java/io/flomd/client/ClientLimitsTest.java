@@ -61,7 +61,7 @@ class ClientLimitsTest {
     }
 
     @Test
-    void removesConnectionsThatServerClosesImmediately() throws Exception {
+    void removesConnectionsFromPoolWhenServerClosesThem() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Thread closer = new Thread(() -> closeAll(listener));
             closer.setDaemon(true);

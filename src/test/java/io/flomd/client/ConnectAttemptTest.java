@@ -163,7 +163,7 @@ class ConnectAttemptTest {
     }
 
     @Test
-    void retriedRequestTimesOutWhileReconnecting() throws Exception {
+    void honorsLockWaitTimeoutEvenWhenReconnectingHangs() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 FlomClient client = new FlomClient(
                         ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", listener.getLocalPort()))
@@ -293,7 +293,7 @@ class ConnectAttemptTest {
     }
 
     @Test
-    void observerRunsWithoutHoldingConnectionMonitor() throws Exception {
+    void otherThreadsCanUseConnectionWhileObserverCallbackRuns() throws Exception {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         CompletableFuture<Connection> known = new CompletableFuture<>();
         ClientObserver asking = new ClientObserver() {

@@ -218,7 +218,7 @@ class FailoverTest {
      * replace the newer one.
      */
     @Test
-    void retriedRequestDoesNotReplaceNewerRequest() throws Exception {
+    void requestResentAfterFailoverDoesNotReplaceNewerOneInItsGroup() throws Exception {
         try (FlomClient client = client();
                 FlomClient other =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", secondPlace.port())))) {
@@ -419,7 +419,7 @@ class FailoverTest {
     }
 
     @Test
-    void retriesWhenClientMayAlreadyHoldTheLock() throws Exception {
+    void tryAcquireRetriesWhenClientSeemsBlockedByItsOwnLostRequest() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
                 // The client "itself" has the same process description as "client". Its lock therefore looks like a

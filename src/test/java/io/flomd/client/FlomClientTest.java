@@ -121,7 +121,7 @@ class FlomClientTest {
     }
 
     @Test
-    void exposesGrantDetailsAndReleasesLockOnlyOnce() throws InterruptedException {
+    void heldLockExposesItsTokenAndIgnoresSecondRelease() throws InterruptedException {
         Send grant = new Send(HEADER
                 + "<msg level=\"3\" verb=\"1\" step=\"16\"><answer rc=\"0\" element=\"a&amp;b\" token=\"7\"/></msg>");
         try (ScriptedServer server = new ScriptedServer(grant);
@@ -341,7 +341,7 @@ class FlomClientTest {
     }
 
     @Test
-    void rollsBackOnlyTransactionalSequences() throws InterruptedException {
+    void requestsRollbackOfSequenceNumberOnlyIfSequenceIsTransactional() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client = client(server)) {
             assertThat(client.acquire(LockRequest.of("_S_x[1]")).rollback()).isTrue();

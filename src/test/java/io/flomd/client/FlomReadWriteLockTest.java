@@ -101,7 +101,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void readLockDoesNotCountAsExclusiveLock() {
+    void doesNotReportWriteLockAsHeldWhenOnlyReadLockIsHeld() {
         FlomClient client = client(false);
         client.lock(REQUEST.withMode(LockMode.PR)).lock();
         assertThat(client.lock(REQUEST).isHeld()).isFalse();

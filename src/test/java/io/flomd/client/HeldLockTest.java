@@ -36,7 +36,7 @@ class HeldLockTest extends ClientFixture {
      * locks.
      */
     @Test
-    void providesDetailsAsSoonAsLockIsLost() throws InterruptedException {
+    void reasonForLossIsAvailableAsSoonAsLockIsLost() throws InterruptedException {
         HeldLock first = client.acquire(LockRequest.of("r"));
         HeldLock single = client.acquire(LockRequest.of("s"));
         HeldLock several = client.acquire(LockRequest.of("t").and(LockRequest.of("u")));
@@ -77,7 +77,7 @@ class HeldLockTest extends ClientFixture {
     }
 
     @Test
-    void refusesExtensionWhenClientHasNoLease() throws Exception {
+    void refusesToExtendLockWhenClientHasNoLease() throws Exception {
         HeldLock lock = client.acquire(JOB);
         assertThatThrownBy(() -> lock.extend(LIMIT))
                 .isInstanceOf(IllegalStateException.class)

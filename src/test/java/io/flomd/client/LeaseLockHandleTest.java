@@ -144,7 +144,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void releasesLockWhenExtensionIsConfirmedTooLate() throws Exception {
+    void releasesLockThatExpiresBeforeServerConfirmsItsExtension() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofSeconds(2)));
             place.holdAnswers();

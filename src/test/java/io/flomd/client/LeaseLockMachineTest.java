@@ -179,7 +179,7 @@ class LeaseLockMachineTest {
 
     @ParameterizedTest
     @EnumSource(State.class)
-    void sendsReleaseOnceForPendingOrGrantedRequest(State state) {
+    void startsOnlyOneReleaseWhenReleaseIsCalledTwice(State state) {
         reach(state, COMPOUND);
         assertThat(machine.release()).isEqualTo(state.isOpen() || state.isGranted());
         assertThat(machine.release()).isFalse();
@@ -209,7 +209,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void measuresHoldTimeFromWhenRequestIsSent() {
+    void maximumHoldTimeStartsWhenRequestIsSentNotWhenReplyArrives() {
         reach(State.QUEUED, PLAIN.holdFor(MINUTE));
         assertThat(result(notification(LeaseAnswer.HELD))).isEqualTo("QUEUED SEND");
         long end = send().nanos() + MINUTE.toNanos();
@@ -221,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void waitsForServerReplyBeforeReleasingPartlyLostLocks() {
+    void awaitsPendingReplyBeforeReleasingCompoundRequestThatLostOneLock() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -230,14 +230,14 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void ignoresStaleWaitingReplyAfterGrant() {
+    void keepsGrantedLockWhenLateReplySaysRequestIsStillWaiting() {
         send();
         notification(LeaseAnswer.HELD);
         assertThat(result(reply(LeaseAnswer.WAITING))).isEqualTo("HELD");
     }
 
     @Test
-    void confirmsExtensionOnlyWhenMatchingReplyArrives() {
+    void replyToEarlierRequestDoesNotConfirmExtensionOfHoldTime() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         send();
         machine.extend(MINUTE, ++now);
@@ -247,7 +247,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void doesNotResendHoldTimeThatServerRejected() {
+    void omitsHoldTimesFromNextMessageAfterServerRejectsThem() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         machine.extend(MINUTE, ++now);
         machine.keepFor(MINUTE, ++now);

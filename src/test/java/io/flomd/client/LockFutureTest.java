@@ -89,7 +89,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsRequestWhileOneChainedFutureStillWaits() throws Exception {
+    void cancellingOneOfTwoChainedFuturesDoesNotCancelLockRequest() throws Exception {
         FlomClient client = client(true);
         List<Function<CompletableFuture<HeldLock>, CompletableFuture<?>>> receivers = List.of(
                 lock -> lock.thenAccept(this::work),
@@ -116,7 +116,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void releasesLockWhenExecutorNeverRunsTask(boolean isRunAsync) throws Exception {
+    void releasesLockWhenCallbackIsCancelledOrRejectedBeforeItRuns(boolean isRunAsync) throws Exception {
         FlomClient client = client(true);
         Function<Executor, CompletableFuture<Integer>> start = executor -> isRunAsync
                 ? client.runAsync(REQUEST, this::work, executor)
@@ -173,7 +173,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsLockForRunningTaskWhenFutureIsCancelled() throws Exception {
+    void holdsLockUntilCallbackFinishesEvenIfFutureIsCancelled() throws Exception {
         CompletableFuture<HeldLock> begun = new CompletableFuture<>();
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> result = client(true).composeAsync(REQUEST, lock -> {

@@ -36,7 +36,7 @@ class OversizedRequestTest extends ClientFixture {
     }
 
     @Test
-    void suggestsRequestIsTooLongWhenServerKeepsDisconnecting() {
+    void hintsAtMessageSizeLimitWhenServerKeepsDisconnecting() {
         assertThat(client(true).acquireAsync(TOO_LONG))
                 .failsWithin(LIMIT)
                 .withThrowableThat()

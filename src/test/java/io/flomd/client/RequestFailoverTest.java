@@ -62,7 +62,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void doublesTimeoutAfterAllServersFailToAnswer() {
+    void waitsTwiceAsLongForAnswerAfterAllServersHaveTimedOut() {
         RequestFailover failover = sent(REQUEST);
         failover.onNoAnswer("a", 2, BEGIN + seconds(3));
         assertThat(failover.skipped()).containsExactly("a");
@@ -73,7 +73,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void failsWhenAnswerTimeoutExpires() {
+    void failsWhenServerDoesNotAnswerInTime() {
         RequestFailover failover = sent(REQUEST.notWaiting());
         failover.onNoAnswer("a", 1, BEGIN + seconds(6) - 1);
         assertThatThrownBy(() -> failover.onNoAnswer("a", 1, BEGIN + seconds(6)))
@@ -83,7 +83,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void connectionTimeCountsTowardAnswerTimeout() {
+    void timeSpentConnectingCountsTowardAnswerTimeout() {
         RequestFailover failover = new RequestFailover(REQUEST.notWaiting(), SETTINGS, CALL);
         assertThat(failover.connectDeadlineNanos(BEGIN)).isEqualTo(BEGIN + seconds(6));
         long connected = BEGIN + seconds(4);
@@ -96,7 +96,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void dividesShortAnswerTimeoutAmongServers() {
+    void givesEachServerAnEqualShareOfTimeoutWhenTimeoutIsShort() {
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1))
                 .answerTimeout(Duration.ofSeconds(2))
                 .build();
@@ -184,7 +184,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriesUnreadyClusterUntilAnswerTimeout() {
+    void retriesUntilTimeoutWhileClusterIsNotReady() {
         RequestFailover failover = sent(REQUEST);
         failover.onRejected("a", 3, ENDED, BEGIN);
         failover.onNoServer(GONE, BEGIN + seconds(20) - 1);
@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void recognizesItselfAsHolderWhenLockHasReasonText() {
+    void retryRecognizesItsOwnLockEvenIfHolderNameIncludesReason() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriesWhenClientMayAlreadyHoldTheLock() {
+    void retriesWhenBusyLockMayBeHeldByItsOwnUnansweredRequest() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();

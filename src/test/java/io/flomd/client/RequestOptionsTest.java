@@ -115,7 +115,7 @@ class RequestOptionsTest extends ClientFixture {
     }
 
     @Test
-    void longReasonTextDoesNotHideHolderName() throws Exception {
+    void holderDescriptionIncludesNameEvenIfLockReasonIsVeryLong() throws Exception {
         client(false).acquire(DEPLOY.withReason("\u7dca\u6025".repeat(100)));
         assertThat(client(false).holder(DEPLOY).orElseThrow()).contains("@");
     }

@@ -79,7 +79,7 @@ abstract class SeveralLocksContract extends ClientFixture {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void avoidsDeadlockWithClientWaitingForParentPath(boolean hasLease) throws Exception {
+    void requestForSeveralPathsDoesNotDeadlockWithRequestForTheirParent(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both = client(hasLease)
                 .acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
@@ -98,7 +98,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void avoidsDeadlockWithHigherPriorityWaiter(boolean hasLease) throws Exception {
+    void partlyGrantedRequestDoesNotDeadlockWithHigherPriorityWaiter(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both =
                 client(hasLease).acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b")));
@@ -158,7 +158,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void withdrawsWaitingRequestWhenClientDetaches() throws Exception {
+    void cancelsWaitingRequestButKeepsHeldLockWhenClientLeaves() throws Exception {
         client(false).acquire(B);
         FlomClient client = client(true);
         client.acquire(LockRequest.ofText("mine"));

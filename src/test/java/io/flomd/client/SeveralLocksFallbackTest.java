@@ -30,7 +30,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reacquiresLockRevokedBeforeRequestCompletes(boolean hasLease) throws Exception {
+    void reacquiresFirstLockIfItIsRevokedWhileWaitingForTheSecond(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
@@ -43,7 +43,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesOptionsThatNeedAtomicGrant() throws Exception {
+    void refusesUnsafeOptionsWhenServerCannotGrantLocksAtomically() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(LockRequest.ofText("/prod"));
         Map<String, LockRequest> unsafe = Map.of(
@@ -67,7 +67,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reportsDeadlockWhenServerDoesNotSupportLockUpgrade(boolean hasLease) throws Exception {
+    void upgradingReadLockFailsWithDeadlockOnOlderServer(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock read = client.acquire(A.withMode(LockMode.PR).ownedByThread());
 
@@ -103,7 +103,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void cannotShortenExpiryTimeOnOldServer() throws Exception {
+    void cannotShortenLeaseOnOlderServerVersion() throws Exception {
         FlomClient client = client(true);
         client.acquire(A);
         String key = client.leave(Duration.ofHours(1));

@@ -58,7 +58,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newerRequestReplacesOverlappingRequestInSameGroup(boolean hasLease) throws Exception {
+    void newRequestReplacesWaitingOneWithSameGroupNameAndALockInCommon(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
                 client(hasLease).acquireAsync(A.and(B).withGroup("main"));
@@ -114,7 +114,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void sharesPriorityButNotModeAmongCombinedLocks() {
+    void locksInOneRequestSharePriorityButKeepTheirOwnModes() {
         LockRequest both = A.and(B.withPriority(3).withReason("second"))
                 .withMode(LockMode.PR)
                 .withGroup("main");
@@ -130,7 +130,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void rejectsOversizedRequestWithHoldTime() {
+    void rejectsCompoundRequestThatExceedsMessageSizeLimit() {
         LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keepFor(Duration.ofMinutes(1));
 
         assertRefused(
@@ -171,7 +171,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void settingHoldTimeOnOneLockAffectsAllLocks() throws Exception {
+    void holdTimeSetOnOneLockAppliesToAllLocksAcquiredWithIt() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)));
         HeldLock first = both.parts().get(0);

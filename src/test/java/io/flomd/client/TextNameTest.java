@@ -55,7 +55,7 @@ class TextNameTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"backup", "X9", "_RESOURCE", "/backup", "/data/customers/7", "/a b%2F[1]\u00e9", "/a\tb"})
-    void leavesSimpleNamesAndPathsUnchanged(String text) {
+    void doesNotEscapeTextThatIsAlreadyASimpleNameOrPath(String text) {
         assertThat(TextName.of(text)).isEqualTo(ResourceName.of(text));
     }
 
@@ -97,14 +97,14 @@ class TextNameTest {
     }
 
     @Test
-    void rejectsEmptyText() {
+    void rejectsEmptyLockName() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.ofText(""))
                 .withMessage("the name of a lock is empty, and must have at least one character");
     }
 
     @Test
-    void suggestsTextFactoryMethodWhenResourceNameIsInvalid() {
+    void errorForInvalidResourceNameSuggestsMethodThatAcceptsAnyText() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.of("order-42"))
                 .withMessageStartingWith("'order-42' is not a resource name")
@@ -112,7 +112,7 @@ class TextNameTest {
     }
 
     @Test
-    void mapsDistinctTextsToDistinctLocks() {
+    void convertsArbitraryStringsToValidLockNamesWithoutCollisions() {
         Seeds.checkEach(3, random -> {
             Map<ResourceName, String> texts = new HashMap<>();
             for (String text : RandomLockNames.texts(random, TEXTS)) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class UnresponsiveServersTest {
 
     @Test
-    void forgetsOldestServerWhenListIsFull() {
+    void forgetsOldestEntryWhenTooManyServersAreUnresponsive() {
         UnresponsiveServers silent = new UnresponsiveServers(ClientObserver.NONE);
         for (int i = 0; i < UnresponsiveServers.MAX; i++) {
             silent.add("s" + i);

@@ -205,7 +205,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void removesNodeOnlyAfterItsLeaseHasExpired() {
+    void ignoresRequestToRemoveNodeUntilItsLeaseHasExpired() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE - 1, bar("a", "ada: old")));
@@ -223,7 +223,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void removesNodeThatNeverHadClients() {
+    void canRemoveNodeFromClusterBeforeItHasEverServedClients() {
         begin();
         table.apply(1, entry(1, 1, bar("c", "ada: new"), open("c", 1)));
         assertThat(table.removal("c")).isEqualTo("ada: new");
@@ -238,7 +238,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void rejectsTableUpgradeSentByFollower() {
+    void rejectsCommandToUpgradeLockTableWhenFollowerSendsIt() {
         byte[] message = commands(1, 1, 1, List.of(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 0)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageValidator.isUrgent(message))

@@ -16,7 +16,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void noNodeStopsWhenAllDigestsAreEqual() {
+    void noNodeStopsWhenAllNodesReportSameLockTableDigest() {
         checks.begin(7);
         assertThat(add("n1", 5)).isNull();
         assertThat(add("n2", 5)).isNull();
@@ -52,7 +52,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void ignoresDigestsFromOutdatedChecksOrNonMembers() {
+    void ignoresLockTableDigestsFromEarlierChecksOrFromNonMembers() {
         checks.begin(7);
         add("n1", 5);
         checks.add("n2", 6, 6, MEMBERS);

@@ -74,7 +74,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void isFullAtByteLimit() {
+    void queueIsFullWhenPendingCommandsReachByteLimit() {
         LockCommand command = new LockCommand.RevokeSession(new SessionId(1, 1), 0, "x".repeat(250));
         int length = CommandCodec.write(command).length;
         while (stream.bytes() + length < PendingCommands.MAX_BYTES) {

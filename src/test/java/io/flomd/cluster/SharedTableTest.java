@@ -85,7 +85,7 @@ class SharedTableTest {
     }
 
     @Test
-    void newLeaderRestartsInterruptedTableTransfer() {
+    void discardsPartlyReceivedLockTableAndAcceptsCopyFromNewLeader() {
         apply(2, start(2));
         List<byte[]> pieces = pieces();
         SnapshotWriter half = new SnapshotWriter();

@@ -80,7 +80,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void abortsSnapshotWhenTooManyEntriesQueueUp() {
+    void abortsSnapshotWhenTooManyLogEntriesArriveWhileItIsBeingRead() {
         begin();
         Iterator<byte[]> snapshot = shadow.segments();
         snapshot.next();
@@ -110,7 +110,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void defersDigestUntilRunningSnapshotFinishes() {
+    void computesTableDigestOnlyAfterSnapshotInProgressHasFinished() {
         begin();
         lock("r");
         Iterator<byte[]> snapshot = shadow.segments();
@@ -138,7 +138,7 @@ class SnapshotReplicaTest {
      * the shutdown.
      */
     @Test
-    void discardsDigestResultDuringShutdown() {
+    void discardsTableDigestThatIsComputedAfterShutdown() {
         begin();
         add(entry(1, 2, check(9)));
         shadow.catchUp();

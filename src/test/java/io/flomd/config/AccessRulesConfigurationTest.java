@@ -60,7 +60,7 @@ class AccessRulesConfigurationTest {
     }
 
     @Test
-    void ruleCanAllowShutdownByCertificateName() throws Exception {
+    void allowsShutdownWhenClientCertificateMatchesPrincipalInRule() throws Exception {
         AccessControl access = control("--flom.access.rules[0]=allow what=shutdown principal=OPS");
         assertThat(access.allows(shutdown("192.0.2.7"))).isTrue();
     }

@@ -34,14 +34,14 @@ class AotSelectionTest {
         "spring.aot.enabled, false, false",
         "spring.config.location, optional:file:/nowhere/, false"
     })
-    void disablesAotWhenSettingCouldAffectBeans(String key, String value, boolean expected) {
+    void disablesAotWhenSettingCouldChangeWhichBeansAreCreated(String key, String value, boolean expected) {
         assertThat(allowsAot(new MapPropertySource("arguments", Map.of(key, value))))
                 .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"SERVER_PORT, true", "PATH, true", "MANAGEMENT_SERVER_PORT, false", "SPRING_PROFILES_ACTIVE, false"})
-    void disablesAotWhenEnvironmentVariableCouldAffectBeans(String variable, boolean expected) {
+    void disablesAotWhenEnvironmentSetsSpringProfileOrManagementPort(String variable, boolean expected) {
         assertThat(allowsAot(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, "1"))))
                 .isEqualTo(expected);
     }

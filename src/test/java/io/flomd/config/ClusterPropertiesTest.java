@@ -120,7 +120,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void errorListsClusterSettingsThatRequireMembers() {
+    void rejectsClusterSettingsWhenMemberListIsMissing() {
         assertThatThrownBy(() ->
                         withoutMembers("n1", "/data", "hard-to-guess-0815").check())
                 .isInstanceOf(StartException.class)
@@ -128,7 +128,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void allowsClusterPortsAndTimeoutsOnAStandaloneServer() {
+    void standaloneServerAcceptsClusterPortAndTimeoutSettings() {
         ClusterProperties alone = withoutMembers("", "", "");
         assertThatCode(alone::check).doesNotThrowAnyException();
         assertThat(alone.isOn()).isFalse();

@@ -84,7 +84,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void reportsMissingOrUnusableBundle() {
+    void failsToStartWhenSslBundleIsMissingOrHasNoCertificate() {
         assertThatThrownBy(this::start)
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.cluster.bundle = nodes: there is no such bundle");

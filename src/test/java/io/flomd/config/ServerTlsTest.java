@@ -119,7 +119,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void picksUpBundleThatIsReplacedDuringStartup() {
+    void usesNewCertificateWhenSslBundleIsReplacedDuringStartup() {
         TestAuthority authority = new TestAuthority(folder);
         SslBundle next = bundle(authority.files("two"));
         SslBundle first = bundle(authority.files("one"));
@@ -175,7 +175,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void warnsAboutExpiryAgainAfterTheClockIsSetBack(CapturedOutput output) {
+    void warnsAboutCertificateExpiryAgainAfterClockIsSetBack(CapturedOutput output) {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now().plus(Duration.ofDays(3_650)));
         InstantSource clock = now::get;
         start(of(new TestAuthority(folder).files("one")), clock.withZone(ZoneOffset.UTC));

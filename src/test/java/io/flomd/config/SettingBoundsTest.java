@@ -71,7 +71,7 @@ class SettingBoundsTest {
 
     @ParameterizedTest
     @MethodSource("extremeValues")
-    void handlesBoundaryValueOfEverySetting(List<String> settings, CapturedOutput output) {
+    void serverStartsOrFailsCleanlyWithExtremeValueOfEachSetting(List<String> settings, CapturedOutput output) {
         List<String> arguments = new ArrayList<>(settings);
         arguments.add("--flom.network.network-interface=lo");
         if (settings.get(0).startsWith("--" + CLUSTER)) {

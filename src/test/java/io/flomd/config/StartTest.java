@@ -51,7 +51,7 @@ class StartTest {
     private static final String NO_HTTP = "--spring.main.web-application-type=none";
 
     @Test
-    void servesLocksHealthAndMetrics(CapturedOutput output) throws Exception {
+    void startedServerGrantsLocksAndReportsHealthAndMetrics(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start()) {
             FlomServer server = context.getBean(FlomServer.class);
             assertThat(get(context, "health/liveness").statusCode()).isEqualTo(200);
@@ -130,7 +130,7 @@ class StartTest {
     }
 
     @Test
-    void breaksDeadlockAndCountsIt() throws Exception {
+    void breaksDeadlockAndCountsItInMetrics() throws Exception {
         try (ConfigurableApplicationContext context = start()) {
             int port = context.getBean(FlomServer.class).port();
             ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port));

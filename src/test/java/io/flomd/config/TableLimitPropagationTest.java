@@ -33,7 +33,7 @@ class TableLimitPropagationTest {
 
     @ParameterizedTest
     @EnumSource
-    void limitSurvivesSerialization(TableLimit limit) {
+    void everyTableLimitSurvivesCommandEncodingAndSnapshotRestore(TableLimit limit) {
         LockLimits limits = LockLimits.INITIAL.with(limit, 17);
         LockCommand command = new LockCommand.Configure(1, 2, limits, TableZone.UTC);
         assertThat(CommandCodec.read(CommandCodec.write(command))).isEqualTo(command);

@@ -69,7 +69,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-204")
-    void queuesWaiterBehindClientThatCreatesResource() {
+    void creatorOfResourceGetsLockBeforeClientThatWaitedForItsCreation() {
         Peer waiter = peer();
         Peer creator = peer();
         assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
@@ -81,7 +81,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-205")
-    void refusesWaiterWhenNewSemaphoreIsTooSmall() {
+    void refusesWaiterWhenSemaphoreIsCreatedWithFewerPermitsThanItNeeds() {
         Peer waiter = peer();
         assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);
@@ -212,7 +212,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-215")
-    void unlockCancelsPendingRequestForMissingResource() {
+    void unlockCancelsRequestThatWaitsForResourceToBeCreated() {
         Peer waiter = peer();
         assertThat(waiter.ask("never", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         waiter.release("never");
@@ -222,7 +222,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-216")
-    void keepsOnlyLatestRequestForMissingResource() {
+    void secondRequestReplacesFirstWhileClientWaitsForResourceToBeCreated() {
         Peer waiter = peer();
         assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -267,7 +267,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-219")
-    void acceptsShutdownRequestOnNewConnection() {
+    void shutsDownWhenFirstMessageOfClientIsShutdownRequest() {
         TestServer server = ownServer(LockLimits.INITIAL);
         assertThat(peer(server).say(QUIESCE)).isEqualTo(Peer.END);
         await().atMost(PATIENCE).until(() -> server.seen.contains("shut down in order"));

@@ -80,7 +80,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-706")
-    void queuesRequestUntilRootPathIsCreated() {
+    void requestForMissingPathWaitsUntilAnyPathWithSameTopLevelIsCreated() {
         Peer waiter = peer();
         Peer blocked = peer();
         assertThat(waiter.ask("/w/x", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -92,7 +92,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-707")
-    void rejectsOnlyReservedCharactersInPath() {
+    void acceptsAnyCharacterInPathExceptReservedOnes() {
         String message = Peer.request("NAME", Peer.EX);
         // The name consists of the bytes "/", 0xFF and 0xFE, which are not valid UTF-8.
         assertThat(peer().say(message.replace(TestClient.base64("NAME"), "L//+")))
@@ -105,7 +105,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-708")
-    void fairnessLimitIgnoresGrantsOnSiblingPaths() {
+    void lockingSiblingPathDoesNotCountAsOvertakingAWaiter() {
         peer().ask("/o/a", PR);
         Peer writer = peer();
         assertThat(writer.lock("/o/a")).isEqualTo(ENQUEUED);

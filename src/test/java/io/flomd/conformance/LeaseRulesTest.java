@@ -193,7 +193,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-360")
-    void grantsRequestThatArrivesOutOfOrder() {
+    void grantsDelayedRequestThatArrivesAfterHigherNumberedOnes() {
         Peer peer = leased("a360");
         for (int number = 2; number <= 66; number++) {
             assertThat(peer.say(Peer.unlock(number, "a360"))).isEqualTo(OK + " released " + number);

@@ -161,7 +161,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-115")
-    void rejectsUnknownVerbOrStep() {
+    void rejectsMessageOfUnknownType() {
         malformed("<msg level=\"3\" step=\"8\">" + BODY + "</msg>", "unknown_message");
         malformed(Peer.message(1, 40, BODY), "unknown_message");
         malformed(Peer.message(6, 8, BODY), "unknown_message");

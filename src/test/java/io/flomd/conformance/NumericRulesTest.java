@@ -31,7 +31,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-503")
-    void grantsZeroQuantityWithoutUsingUnits() {
+    void requestForZeroPermitsSucceedsAndConsumesNone() {
         assertThat(peer().ask("c[1]", "create=1 quantity=1")).isEqualTo(GRANTED);
         assertThat(peer().ask("c[1]", "quantity=0")).isEqualTo(GRANTED);
         assertThat(peer().ask("c[1]", "")).isEqualTo(GRANTED);
@@ -62,7 +62,7 @@ class NumericRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-506")
-    void releasesWholeQuantityOnUnlock() {
+    void unlockReturnsAllPermitsThatTheClientHeld() {
         Peer holder = peer();
         holder.ask("f[5]", "create=1 quantity=4");
         holder.release("f[5]");

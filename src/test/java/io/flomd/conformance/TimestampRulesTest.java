@@ -92,7 +92,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-905")
-    void grantsOneWaiterPerIntervalInOrder() {
+    void waitersReceiveDistinctTimestampsInRequestOrder() {
         TestServer real = closeAfterTest(new TestServer(
                 TestServer.settings("127.0.0.1"),
                 EngineClock.WALL,
@@ -170,7 +170,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-909")
-    void refusesWaiterWhenTimestampsAreExhausted() {
+    void refusesWaitingRequestWhenResourceRunsOutOfUniqueTimestamps() {
         TestServer server = closeAfterTest(new TestServer(
                 TestServer.settings("127.0.0.1"),
                 nowMicros::get,
@@ -190,7 +190,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-910")
-    void issuesNoDuplicateWhenDaylightSavingTimeEnds() {
+    void issuesNoDuplicateTimestampWhenDaylightSavingTimeEnds() {
         TestServer rome = ownServer("Europe/Rome");
         nowMicros.set(micros("2026-10-25T00:30:00Z"));
         Peer peer = peer(rome);
@@ -210,7 +210,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-911")
-    void issuesNoDuplicateInZoneWithHalfHourOffset() {
+    void issuesNoDuplicateTimestampInTimeZoneWithHalfHourOffset() {
         TestServer kolkata = ownServer("Asia/Kolkata");
         nowMicros.set(micros("2026-07-05T05:40:00Z"));
         Peer peer = peer(kolkata);

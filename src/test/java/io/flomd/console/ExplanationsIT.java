@@ -89,7 +89,7 @@ class ExplanationsIT extends ConsoleFixture {
     }
 
     @Test
-    void showsHostOfEachJobInTimeline() {
+    void timelineShowsHostOfEachLockHolderAndWaiter() {
         LockSession first = ask("root@web1 nightly.sh[1]", "/cron/nightly", LockMode.EX, 0, "backup <i>1</i>");
         LockSession second = ask("root@web2 nightly.sh[2]", "/cron/nightly", LockMode.EX, 0, "backup 2");
         Page page = openAsOperator("#/resource?name=/cron/nightly");
@@ -120,7 +120,7 @@ class ExplanationsIT extends ConsoleFixture {
     }
 
     @Test
-    void showsHowLocksAreRelated() throws Exception {
+    void showsWhichLocksAreNestedAndWhichWereRequestedTogether() throws Exception {
         String key = UUID.randomUUID().toString();
         String job = UUID.randomUUID().toString();
         String both = UUID.randomUUID().toString();

@@ -124,7 +124,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void hidesWaitersWhenResourceHasTooManyHolders() {
+    void explainsThatWaitersAreNotShownWhenHolderListIsTruncated() {
         for (int i = 0; i < 600; i++) {
             service().client("job@web" + i + " job.sh[" + i + "]", "many[600]");
         }
@@ -211,7 +211,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void toleratesUnknownRouteAndWrongBrowserClock() {
+    void showsLocksAndCorrectUptimeDespiteUnknownUrlAndWrongBrowserClock() {
         service().client("anna@web1 clock.sh[1]", "clock");
         Page page = browser().open();
         page.clock()

@@ -31,7 +31,7 @@ class DiscoveryMetersTest {
 
     @ParameterizedTest
     @EnumSource(value = Outcome.class, names = "ANSWERED")
-    void countsDatagramRateLimitHits(Outcome outcome) {
+    void countsHowOftenLimitOnDatagramsPerSecondIsReached(Outcome outcome) {
         discovery.readLimitReached();
         discovery.datagram(outcome);
         assertThat(limit("max-datagrams-per-second")).isEqualTo(1);

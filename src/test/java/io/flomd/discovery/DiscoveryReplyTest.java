@@ -22,7 +22,7 @@ class DiscoveryReplyTest {
         "::1,       ::1,       31069, ::1",
         "fe80::1%2, fe80::1,   28015, fe80::1",
     })
-    void sendsConfiguredAddressUnlessItIsWildcard(String configured, String bound, int port, String told)
+    void advertisesConfiguredListenAddressUnlessItIsAWildcard(String configured, String bound, int port, String told)
             throws Exception {
         assertThat(encoded("", configured, bound, port))
                 .isEqualTo("<?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\">"

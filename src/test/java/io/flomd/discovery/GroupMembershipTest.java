@@ -38,7 +38,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void staysInGroupWhileInterfaceIsDown(boolean epoll) throws Exception {
+    void staysInMulticastGroupWhileNetworkInterfaceIsDown(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
@@ -53,7 +53,7 @@ class GroupMembershipTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void namesInterfaceThatFailedToJoinGroup(boolean epoll) throws Exception {
+    void reportsWhichInterfaceFailedToJoinMulticastGroup(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         InetSocketAddress group = new InetSocketAddress("239.255.0.1", 0);

@@ -55,7 +55,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void advertisesNonLoopbackListenerToRemoteClients() throws Exception {
+    void answersRemoteClientWhenServerListensOnNonLoopbackAddress() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         query(channel, OTHER);
         assertThat(outcomes).containsExactly(Outcome.ANSWERED);
@@ -108,7 +108,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void treatsJavaErrorAsFatal() throws Exception {
+    void reportsOutOfMemoryErrorDuringQueryAsFatal() throws Exception {
         EmbeddedChannel channel = channel("", OWN);
         fault = new OutOfMemoryError("planted");
         query(channel, OTHER);
@@ -141,7 +141,7 @@ class QueryHandlerTest {
      * for the excess.
      */
     @Test
-    void pausesLongerWhenMoreDatagramsArriveThanAllowed() throws Exception {
+    void pausesReadingInProportionToDatagramsOverRateLimit() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -157,7 +157,7 @@ class QueryHandlerTest {
      * At a limit of 1,600 datagrams per second, the burst size is 160. After that, one batch of 16 is read every 10 ms.
      */
     @Test
-    void resumesReadingOnceRateLimitAllowsFullBatch() throws Exception {
+    void pausesReadingUntilRateLimitAllowsAnotherBatchOfDatagrams() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1600), OWN);
         query(channel, 144);

@@ -49,7 +49,7 @@ class DocsIT {
     }
 
     @Test
-    void selectsPagesWithPortableCommands() {
+    void findsPagesWhoseCommandsNeedOnlyShellAndJdk() {
         assertThat(LivePage.pages(true)).contains("README.md", "src/docs/flom.md", "src/docs/migrating.md");
     }
 

@@ -42,7 +42,7 @@ class DocsSystemIT {
     }
 
     @Test
-    void selectsPagesThatNeedExternalPrograms() {
+    void findsDocPagesWhoseExamplesNeedExternalPrograms() {
         assertThat(LivePage.pages(false)).contains("README.md", "src/docs/migrating.md");
     }
 }

@@ -17,7 +17,7 @@ import org.springframework.mock.env.MockEnvironment;
  */
 class EmbeddedServerAutoConfigurationTest {
     @Test
-    void failsStartupWhenNoTestIsRunning() {
+    void refusesToStartEmbeddedServerOutsideOfTests() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> EmbeddedServerAutoConfiguration.guard(new MockEnvironment(), false))
                 .withMessageContaining("no test runs")
@@ -40,7 +40,7 @@ class EmbeddedServerAutoConfigurationTest {
     }
 
     @Test
-    void detectsRunningTestWhenCalledFromBackgroundThread() {
+    void backgroundThreadCanDetectThatATestIsRunning() {
         assertThat(CompletableFuture.supplyAsync(TestThreads::exist, work -> new Thread(work).start())
                         .join())
                 .isTrue();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when the timer calls the engine back. */
 class DeadlineTimerTest {
     @Test
-    void firesNextDeadlineAfterSchedulingHasFailed() throws InterruptedException {
+    void timerStillFiresAfterEarlierAttemptToSetItFailed() throws InterruptedException {
         AtomicBoolean fails = new AtomicBoolean(true);
         DeadlineTimer timer = new DeadlineTimer(() -> {
             if (fails.get()) {

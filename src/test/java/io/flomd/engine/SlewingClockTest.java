@@ -76,7 +76,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void doesNotJumpWhenWallClockIsFarAheadOnlyBriefly() {
+    void doesNotFollowBriefForwardJumpOfWallClock() {
         for (int i = 0; i < 5; i++) {
             wallErrorMicros = 100_000 * HOUR;
             requirePace(59, 1_100_000);
@@ -86,7 +86,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void slowsDownWhenFastWallClockIsCorrected() {
+    void runsSlowerInsteadOfJumpingWhenWallClockIsSetBack() {
         wallErrorMicros = 24 * HOUR;
         for (int i = 0; i < 61; i++) {
             pass(SECOND);

@@ -44,7 +44,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void deliversEffectsInOrderBeforeCallReturns() {
+    void notifiesSessionsInOrderBeforeAcquireOrReleaseReturns() {
         LockSession holder = open("holder");
         LockSession reader = open("reader");
         LockSession other = open("other");
@@ -86,7 +86,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void stopsPermanentlyWhenDeliveryFails() {
+    void engineStopsPermanentlyWhenSessionCallbackThrows() {
         RuntimeException exception = new IllegalStateException("planted");
         brokenBy(exception, effect -> {
             throw exception;

@@ -35,7 +35,7 @@ class ZoneNamesIT {
     private record Shown(long second, String offset, String name) {}
 
     @Test
-    void abbreviatesTimeZoneLikeCLibraryWhenUtcOffsetsAgree(@TempDir Path folder) throws Exception {
+    void usesSameTimeZoneAbbreviationsAsDateCommand(@TempDir Path folder) throws Exception {
         SystemRequirements.requirePrograms("date");
         Path moments = folder.resolve("moments");
         Files.write(

@@ -42,7 +42,7 @@ class ZoneTablesTest {
         "+05:30, 2018-07-01T00:00:00Z, +0530",
         "UTC-03:30, 2018-07-01T00:00:00Z, -0330"
     })
-    void abbreviationsMatchCLibrary(String zone, Instant at, String name) {
+    void usesSameTimeZoneAbbreviationsAsCLibrary(String zone, Instant at, String name) {
         assertThat(period(ZoneTables.of(ZoneId.of(zone)), at).name()).isEqualTo(name);
     }
 

@@ -154,20 +154,20 @@ class FlomConfTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"yes", "Y", "YES", "y"})
-    void acceptsYesInAnyCase(String word) throws FlomConfException {
+    void parsesYesAndYCaseInsensitively(String word) throws FlomConfException {
         assertThat(parse("[Resource]\nCreate=" + word).yesNo(FlomConfKey.RESOURCE_CREATE))
                 .isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"maybe", "any", "on", "true", "1", "yesno", ""})
-    void rejectsWordThatMerelyContainsYesOrNo(String word) {
+    void rejectsBooleanValueOtherThanYesOrNo(String word) {
         assertThatThrownBy(() -> parse("[Resource]\nCreate=" + word).yesNo(FlomConfKey.RESOURCE_CREATE))
                 .hasMessageContaining("must be yes, y, no or n");
     }
 
     @Test
-    void splitsLists() throws FlomConfException {
+    void splitsListValueAtSemicolons() throws FlomConfException {
         assertThat(parse("[Monitor]\nIgnoredSignals=SIGTERM; 2;;SIGHUP").list(FlomConfKey.IGNORED_SIGNALS))
                 .containsExactly("SIGTERM", "2", "SIGHUP");
     }

@@ -58,7 +58,7 @@ class SystemdUnitIT {
     }
 
     @Test
-    void verificationDetectsMisspelledKey() throws IOException {
+    void systemdAnalyzeDetectsMisspelledKeyInUnitFile() throws IOException {
         Files.writeString(unit, Files.readString(unit).replace("NoNewPrivileges=", "NoNewPrivilege="));
         assertThat(analyze("verify", unit.toString())).contains("flomd.service").contains("NoNewPrivilege");
     }

@@ -15,7 +15,7 @@ class RecentByNameTest {
             new RecentByName<Long>(CAPACITY, 10, time -> time, 0, () -> {}, () -> dropped++).skippingWhenOverloaded();
 
     @Test
-    void storesNewItemsWhileEvictionRateIsBelowLimit() {
+    void keepsStoringNewItemsJustBelowOverloadThreshold() {
         addToDistinctNames(2 * CAPACITY - 1);
 
         times.add(QUIET, NOW + 1);
@@ -24,7 +24,7 @@ class RecentByNameTest {
     }
 
     @Test
-    void dropsNewItemsWhileOverloaded() {
+    void dropsNewHistoryEntriesWhileTooManyResourcesAreActive() {
         addToDistinctNames(2 * CAPACITY);
 
         times.add(QUIET, NOW + 1);
@@ -36,7 +36,7 @@ class RecentByNameTest {
     }
 
     @Test
-    void busyResourceDoesNotCrowdOutOtherResources() {
+    void keepsHistoryOfQuietResourceWhenAnotherResourceIsVeryBusy() {
         for (int i = 0; i < 10 * CAPACITY; i++) {
             times.add(ResourceName.of("busy"), NOW);
         }

@@ -98,7 +98,7 @@ class TimelineTest {
     }
 
     @Test
-    void shortLocksDoNotEvictLongLocksFromTimeline() {
+    void keepsLongHeldLockInTimelineDespiteManyBrieflyHeldLocks() {
         run("/cron/nightly", 60 * SECOND);
         for (int i = 0; i < MAX_SPANS; i++) {
             run("/cron/minutely", 2 * SECOND);
@@ -138,7 +138,7 @@ class TimelineTest {
     }
 
     @Test
-    void countsDroppedSpansWhenPerResourceLimitIsExceeded() {
+    void countsEntriesDroppedFromFullTimelineOfResource() {
         for (int i = 0; i < Timelines.MAX_PER_NAME; i++) {
             run("/busy", SECOND);
         }
@@ -151,7 +151,7 @@ class TimelineTest {
     }
 
     @Test
-    void countsEvictionsWhenTotalSpanLimitIsExceeded() {
+    void countsEntriesEvictedBecauseTimelineIsFull() {
         for (int i = 0; i < MAX_SPANS / 2; i++) {
             run("/name" + i, SECOND);
         }

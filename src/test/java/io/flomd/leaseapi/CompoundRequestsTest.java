@@ -48,7 +48,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void returnsSameLocksWhenRetryReordersNames() {
+    void acceptsRetriedRequestThatListsItsLocksInAnotherOrder() {
         Answer held = put(first, Long.MAX_VALUE, "resource=/b&resource=x.y.z&resource=/a&reason=both");
 
         JsonNode locks = held.body().get("locks");
@@ -65,7 +65,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void answersWaitingRequestWhenLastLockBecomesFree() {
+    void grantsWaitingRequestOnceAllItsLocksAreFree() {
         put(second, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(first, 1, "resource=/a&resource=/b&wait=1h&poll=5m"));
@@ -117,7 +117,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void failedTakeoverRevokesNoLocks() {
+    void holderKeepsLockWhenRequestToTakeItOverIsInvalid() {
         put(first, 1, "resource=/a");
 
         Answer refused = server.askAsOperator(
@@ -147,7 +147,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void rejectsInvalidParentWithoutEchoingItsValue() {
+    void rejectsInvalidReferenceToParentLockWithoutEchoingIt() {
         assertThat(text(put(first, 1, "resource=/a&under=almost-a-secret"), "/detail"))
                 .startsWith("under = 15 characters is not possible");
         assertThat(text(put(first, 1, "resource=/a&resource=/b&resource=/c&under=1&under=2"), "/detail"))
@@ -188,7 +188,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void warnsWhenLeaseWaitsForItsOwnLock() {
+    void warnsWhenRequestWaitsForLockHeldUnderTheSameLease() {
         put(first, 1, "resource=/cache");
 
         assertThat(text(put(first, 2, "resource=/cache&wait=1h&poll=0"), "/warning"))

@@ -64,12 +64,12 @@ class LeaseResourcesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kind=set", "element=four", "quantity=2"})
-    void doesNotWarnWhenResourceSetIsRequestedExplicitly(String options) {
+    void doesNotWarnAboutDottedNameWhenOptionsShowThatSetIsIntended(String options) {
         assertThat(warning(put("one.two.three.four.five.six.seven", options))).isEmpty();
     }
 
     @Test
-    void requiresKindParameterWhenNameHasExactlyOneDot() {
+    void treatsNameWithOneDotAsResourceSetOnlyWhenExplicitlyRequested() {
         assertThat(put("left.right", "").body().get("detail").asString()).contains("kind=set");
         assertThat(put("left.right", "kind=set").body().get("element").asString())
                 .isEqualTo("left");
@@ -82,7 +82,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void warnsWhenPathLooksLikeSemaphoreName() {
+    void warnsThatPathEndingInBracketedNumberIsOneLockNotASemaphore() {
         assertThat(warning(put("/teams/blue[2]", ""))).contains("is one lock", "kind=semaphore");
     }
 

@@ -21,7 +21,7 @@ class LeaseResponsesTest {
             new LeaseReply(new LeaseKey(32, 1).session(), 0, LeaseStatus.UNKNOWN, null, null, 0);
 
     @Test
-    void returnsErrorWhenLeaseStatusIsUnknown() {
+    void returnsErrorWhenServerCannotTellWhetherLeaseRequestWasApplied() {
         Stream<Consumer<LeaseReply>> answers = Stream.of(
                 reply -> LeaseResponses.lease(reply, null, List.of()),
                 LeaseResponses::ended,

@@ -275,7 +275,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void refusesLongPollAboveLimit() {
+    void returns503WhenTooManyLongPollsAreOpen() {
         server.askLease(anna, "PUT", "/locks/50", "ttl=1h&resource=/polls");
         server.askLease(ben, "POST", "", "ttl=1h");
         List<CompletableFuture<Answer>> polls = new ArrayList<>();

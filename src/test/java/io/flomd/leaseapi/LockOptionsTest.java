@@ -156,7 +156,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesTakeoverWhenRequestNumberIsInUse() {
+    void refusesTakeoverThatReusesNumberOfWaitingRequest() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");

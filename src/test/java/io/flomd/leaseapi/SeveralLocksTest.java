@@ -189,7 +189,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void failsPartlyGrantedRequestWhenLockIsRevoked() {
+    void failsRequestForTwoLocksWhenFirstIsRevokedWhileWaitingForSecond() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&wait=1h"));
@@ -297,7 +297,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void refusesChildLockUntilUpgradeIsComplete() {
+    void refusesChildLockWhileClusterIsBeingUpgraded() {
         String token = put(anna, 1, "resource=/a").body().get("token").asString();
 
         Answer child = put(ben, 1, "resource=/a/b&under=" + token);
@@ -307,7 +307,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void allowsClientToAlternateBetweenOneAndTwoLocks() {
+    void grantsHundredsOfAlternatingRequestsForOneAndTwoLocks() {
         for (int number = 1; number < 400; number++) {
             String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
             assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);

@@ -172,7 +172,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void serverWithoutIpv4SuggestsIpv6MulticastGroup() {
+    void startupErrorOnHostWithoutIpv4SuggestsIpv6MulticastAddress() {
         Host host = networks.host("one");
         host.plug(networks.network("lan"), "eth0", "fd77::1/64");
         RunningProcess refused =

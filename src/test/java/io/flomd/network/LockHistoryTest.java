@@ -14,7 +14,7 @@ class LockHistoryTest {
     }
 
     @Test
-    void acceptsConsecutiveHoldsWithIncreasingTokens() {
+    void findsNoViolationWhenHoldersTakeTurnsAndFencingTokensIncrease() {
         assertThat(faults(false, new Hold("n1", 5, 0, 10), new Hold("n2", 7, 10, 20), new Hold("n1", 8, 25, 30)))
                 .isEmpty();
     }
@@ -28,7 +28,7 @@ class LockHistoryTest {
     }
 
     @Test
-    void reportsEveryOverlapWithLongHeldLock() {
+    void reportsEveryGrantMadeWhileAnotherClientStillHoldsLock() {
         assertThat(faults(false, new Hold("n1", 5, 0, 100), new Hold("n2", 7, 110, 120), new Hold("n2", 8, 115, 118)))
                 .hasSize(1);
         assertThat(faults(false, new Hold("n1", 5, 0, 100), new Hold("n2", 7, 10, 20), new Hold("n2", 8, 30, 40)))
@@ -36,13 +36,13 @@ class LockHistoryTest {
     }
 
     @Test
-    void allowsTwoHoldersWhenNodeWasFrozen() {
+    void doesNotReportOverlappingHoldsIfNodeWasFrozen() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 7, 9, 20)))
                 .isEmpty();
     }
 
     @Test
-    void reportsNonIncreasingTokensDespiteFrozenNode() {
+    void reportsFencingTokenThatDoesNotIncreaseEvenIfNodeWasFrozen() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 5, 12, 20)))
                 .hasSize(1);
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 4, 12, 20)))

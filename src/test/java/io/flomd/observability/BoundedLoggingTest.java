@@ -235,7 +235,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void exemptsGeneralMessagesFromPerClientLimit() {
+    void perClientLogLimitDoesNotApplyToMessagesUnrelatedToClients() {
         try (BoundedLogging logging = limit(1000, 8)) {
             for (int i = 0; i < 8; i++) {
                 log.warn("Cannot join {} on {}", "239.255.0.1", "pod" + i);
@@ -245,7 +245,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void limitsRateOfMessagesWithoutPlaceholders() {
+    void appliesRateLimitToLogMessagesBuiltByStringConcatenation() {
         try (BoundedLogging logging = limit(1000, 3)) {
             for (int i = 0; i < 10; i++) {
                 log.warn("bad: " + i);
@@ -255,7 +255,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void limitsNumberOfTrackedMessageKinds() {
+    void newKindsOfMessageShareOneRateLimitOnceTooManyAreTracked() {
         LogRateLimiter rate = new LogRateLimiter(1, () -> 0, () -> {});
         for (int i = 0; i < LogRateLimiter.MAX_KINDS; i++) {
             rate.decide(null, log, Level.WARN, "kind " + i + " {}", new Object[] {1}, null);
@@ -268,7 +268,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void doesNotCountDisabledLogMessagesTowardsRateLimit() {
+    void messagesBelowLogLevelDoNotCountTowardsRateLimit() {
         log.setLevel(Level.ERROR);
         try (BoundedLogging logging = limit(1000, 1)) {
             for (int i = 0; i < 10; i++) {

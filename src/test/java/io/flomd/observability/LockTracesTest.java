@@ -144,7 +144,7 @@ class LockTracesTest {
     }
 
     @Test
-    void repeatedLeaseRequestsShareOneTrace() throws InterruptedException {
+    void extendingLockDoesNotStartAnotherTrace() throws InterruptedException {
         int port = server.address().getPort();
         try (FlomClient leased = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
                 .traceparent(() -> traceparent)
@@ -165,7 +165,7 @@ class LockTracesTest {
     }
 
     @Test
-    void skipsAndCountsLocksAboveTracingLimit() throws InterruptedException {
+    void countsButDoesNotTraceLockWhenTooManyAreAlreadyTraced() throws InterruptedException {
         List<HeldLock> locks = List.of(acquire("a"), acquire("b"));
         assertThat(limited()).isZero();
         HeldLock more = acquire("c");
@@ -190,7 +190,7 @@ class LockTracesTest {
     }
 
     @Test
-    void failingHandlerDisablesTracingButNotLocking() throws InterruptedException {
+    void exceptionInTracingHandlerDisablesTracingButNotLocking() throws InterruptedException {
         failing = true;
         acquire("a").release();
         await().until(() -> meterRegistry.get("flom.meters.failed").counter().count() == 1);

@@ -30,7 +30,7 @@ class ClockComparisonTest {
     }
 
     @Test
-    void disqualifiesOnlyTheNodeWhoseClockIsWrong() {
+    void excludesOnlyTheNodeWithWrongClockFromLeadership() {
         ClockComparison ofOneThatIsRight = new ClockComparison(3, Map.of("n2", 3L, "n3", DAY));
         assertThat(ofOneThatIsRight.agreesWithMajority(TOLERANCE)).isTrue();
         assertThat(ofOneThatIsRight.aheadMicros()).isEqualTo(-3);
@@ -44,7 +44,7 @@ class ClockComparisonTest {
      * clock that is ahead does lasting harm.
      */
     @Test
-    void prefersSlowerClockWhenTwoNodesDisagree() {
+    void prefersNodeWithEarlierClockAsLeaderWhenTwoClocksDisagree() {
         ClockComparison earlier = new ClockComparison(3, Map.of("n2", DAY));
         assertThat(earlier.decide(TOLERANCE, true)).isEqualTo(ClockComparison.Decision.LEAD);
         assertThat(problem(earlier)).isNull();

@@ -114,7 +114,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void refusesRecoveryWhenAnotherNodeHasAlreadyRecovered() throws Exception {
+    void refusesToRecoverClusterThatAnotherNodeHasAlreadyRecovered() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.requestRecovery("n1");
             UUID recovered = nodes.start("n1").disk().cluster();

@@ -165,13 +165,13 @@ class LogRecoveryTest {
     }
 
     @Test
-    void neverTruncatesClosedLogFile() throws IOException {
+    void reportsDamageInClosedLogSegmentInsteadOfTruncatingIt() throws IOException {
         WrittenLog log = new WrittenLog(5, 190, 380, 570);
         assertDamaged("log_0-2", log.without(log.last() + 20, log.end()), log.last());
     }
 
     @Test
-    void acceptsEmptyLogFileWhenHeaderIsPartlyWritten() throws IOException {
+    void acceptsLogFileThatContainsOnlyPartOfItsHeader() throws IOException {
         for (int length = 0; length <= HEADER_BYTES; length++) {
             byte[] begun = Arrays.copyOf(new WrittenLog(6, 190).bytes, length);
             write("log_inprogress_0", Arrays.copyOf(begun, PREALLOCATED));

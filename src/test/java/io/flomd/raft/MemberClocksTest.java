@@ -52,7 +52,7 @@ class MemberClocksTest {
     }
 
     @Test
-    void confirmsNodeClockOnlyWhenItAgreesWithMajority() throws Exception {
+    void trustsClockOfNodeOnlyIfItAgreesWithMajorityOfNodes() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.clockErrors.put("n3", DAY);
             nodes.startAll();

@@ -134,7 +134,7 @@ class MembershipChangesTest {
      * have used that id.
      */
     @Test
-    void refusesToAddEmptyNodeThatRunsEarlierRelease() throws Exception {
+    void refusesToAddNewNodeThatRunsEarlierRelease() throws Exception {
         try (StubNode earlier = new StubNode(0, other -> StubNode.earlierHandshake("n3", "NEW", ""));
                 TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", earlier.address()))
@@ -145,7 +145,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void cannotAddEmptyNodeWhenLeaderRunsEarlierRelease() throws Exception {
+    void newNodeRefusesToJoinClusterWhoseLeaderRunsOlderVersion() throws Exception {
         NodeHandshake leader = StubNode.earlierHandshake("n1", "MEMBER", new UUID(1, 2).toString());
         try (TestNodes nodes = new TestNodes(root, 3, null);
                 NodeLinks links = new NodeLinks(null)) {

@@ -54,7 +54,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void refusesNewNodeWhileLeaderHasSingleNodeConfiguration() throws Exception {
+    void refusesNewNodeWhileLeaderListsOnlyItselfInMembersSetting() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)

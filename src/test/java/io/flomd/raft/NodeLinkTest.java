@@ -43,7 +43,7 @@ class NodeLinkTest {
 
     /** With its default backoff, gRPC would wait a minute before its sixth connection attempt. */
     @Test
-    void reconnectsOnEveryCallWithoutBackoff() throws Exception {
+    void retriesFailedConnectionOnNextCallInsteadOfBackingOff() throws Exception {
         AtomicInteger tries = new AtomicInteger();
         try (ServerSocket away = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 NodeLink link = new NodeLink("127.0.0.1:" + away.getLocalPort(), null)) {
@@ -73,7 +73,7 @@ class NodeLinkTest {
      * mislead administrators.
      */
     @Test
-    void succeedsOnFirstCallAfterNodeIsBack() throws Exception {
+    void firstCallSucceedsAfterUnreachableNodeComesBack() throws Exception {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
             for (int i = 0; i < 10; i++) {

@@ -14,7 +14,7 @@ class NodeRecordTest {
             EMPTY.prepared(new UUID(1, 2), List.of(OWN)).member();
 
     @Test
-    void preservesRecordAndHandshakeWhenEncodedAndDecoded() {
+    void nodeRecordAndHandshakeSurviveSerializationRoundTrip() {
         List<NodeRecord> records = List.of(
                 EMPTY,
                 EMPTY.withClusterSeen(),

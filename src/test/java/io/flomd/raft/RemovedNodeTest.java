@@ -59,7 +59,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void drainsClientsBeforeRunningNodeIsRemoved() throws Exception {
+    void removesNodeOnlyAfterItHasDrainedItsClients() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             RatisLog leader = nodes.log(nodes.leader());
@@ -267,7 +267,7 @@ class RemovedNodeTest {
      * removal would wait for ten minutes.
      */
     @Test
-    void drainsNodeThatChangesAddressDuringRemoval() throws Exception {
+    void sendsDrainRequestToNewAddressOfNodeThatIsBeingRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -333,7 +333,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void refusesRemovalWhenClientsDoNotFinishInTime() throws Exception {
+    void refusesToRemoveNodeWhoseClientsAreStillBusyAfterDrainTimeout() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll();
                 NodeLinks links = new NodeLinks(null)) {
             nodes.leader();

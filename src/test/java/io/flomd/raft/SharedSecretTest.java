@@ -82,7 +82,7 @@ class SharedSecretTest {
     }
 
     @Test
-    void encodesNamesThatNeedMultiByteDerLengths() throws Exception {
+    void createsCertificatesWithVeryLongSubjectNames() throws Exception {
         KeyPair keys = keys();
         for (int length : new int[] {100, 127, 128, 255, 256, 70_000}) {
             X509Certificate certificate = SelfSignedCertificate.of("n".repeat(length), keys, BigInteger.ONE);

@@ -152,7 +152,7 @@ class SnapshotStoreTest {
      * has not purged its old log yet.
      */
     @Test
-    void failsWhenDamagedSnapshotCannotBeRebuilt() throws IOException {
+    void failsToOpenDamagedSnapshotThatCannotBeRebuiltFromLog() throws IOException {
         add(99);
         flip(add(100), 20);
         assertThatThrownBy(() -> started().open()).isInstanceOf(DamagedFileException.class);

@@ -28,7 +28,7 @@ class SemaphoreNameTest {
     }
 
     @Test
-    void mapsLongTextsToShortDistinctNames() {
+    void shortensLongSemaphoreNamesAndKeepsThemDistinct() {
         String beginning = "x-".repeat(500);
         ResourceName name = ResourceName.ofSemaphore(beginning + "a", Integer.MAX_VALUE);
         assertThat(name.toBytes()).hasSizeLessThan(TextName.MAX_BYTES);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AcceptFailuresTest {
     @Test
-    void countsFailedAcceptAndPassesExceptionToNetty() {
+    void countsFailureToAcceptConnectionAndPropagatesException() {
         List<String> seen = new ArrayList<>();
         EmbeddedChannel listening = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
         listening.pipeline().addFirst(new FlomServer.AcceptFailures("tcp", new RecordingListener(seen)));

@@ -102,7 +102,7 @@ class ConversationTest {
     }
 
     @Test
-    void appliesDeferredUnlockEvenIfClientHasDisconnected() {
+    void appliesUnlockReceivedDuringOutageEvenIfClientHasDisconnected() {
         client.say(number());
         deliverAll();
         assertThat(client.sent.get(0)).contains("element=\"1\"");
@@ -130,7 +130,7 @@ class ConversationTest {
     }
 
     @Test
-    void closesHalfClosedConnectionAfterFatalRefusal() {
+    void ignoresRemainingRequestsOfHalfClosedConnectionAfterFatalError() {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();

@@ -25,7 +25,7 @@ class EffectInboxTest {
      * engine's lock.
      */
     @Test
-    void deliversEffectsFromManyThreadsInOrderOnOneThread() throws Exception {
+    void consumerThreadReceivesItemsFromSeveralProducerThreadsInOrder() throws Exception {
         ExecutorService loop = Executors.newSingleThreadExecutor();
         ExecutorService engines = Executors.newFixedThreadPool(3);
         try {
@@ -61,7 +61,7 @@ class EffectInboxTest {
     }
 
     @Test
-    void wakesConsumerOnlyOnceForSeveralEffects() {
+    void wakesConsumerOnlyOnceWhenSeveralItemsArriveBeforeItRuns() {
         List<Runnable> tasks = new ArrayList<>();
         EffectInbox inbox = new EffectInbox(tasks::add, () -> true, () -> {});
         inbox.setPolling(true);
@@ -81,7 +81,7 @@ class EffectInboxTest {
     }
 
     @Test
-    void acceptsEffectWithoutErrorAfterEventLoopHasStopped() {
+    void addingToInboxDoesNotThrowAfterEventLoopHasStopped() {
         EffectInbox inbox = new EffectInbox(
                 task -> {
                     throw new RejectedExecutionException("ended");

@@ -19,7 +19,7 @@ class ReadSizeAllocatorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
-    void shrinksReadBufferWhenManyClientsAreBlocked() {
+    void shrinksReadBufferWhenManyClientsAreWaitingForAnswers() {
         ReadSizeAllocator reads = new ReadSizeAllocator();
         for (int i = 1; i < ReadSizeAllocator.MAX_BLOCKED; i++) {
             reads.setBlocked(true);

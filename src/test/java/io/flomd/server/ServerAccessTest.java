@@ -102,7 +102,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void disconnectsClientWithoutAnswerWhenDiscoveryIsDenied() {
+    void closesConnectionSilentlyWhenAccessRuleDeniesDiscovery() {
         server = server("deny what=discover");
         String discover = TestClient.HEADER + "<msg level=\"3\" verb=\"4\" step=\"8\"></msg>";
         try (TestClient client = server.connect()) {

@@ -56,7 +56,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void doesNotReportSilentPeerThatAcknowledgedAllData() {
+    void doesNotConsiderSilentPeerDeadIfItAcknowledgedAllData() {
         pass(5000);
         send();
         pass(2999);
@@ -66,7 +66,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void restartsTimeoutWhenPeerSendsPacket() {
+    void anyPacketFromPeerRestartsTheAcknowledgementTimeout() {
         pass(5000);
         send();
         pass(2999);
@@ -79,7 +79,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void detectsDeadPeerAfterIdlePeriod() {
+    void detectsDeadPeerWhenDataSentAfterIdlePeriodIsNotAcknowledged() {
         send();
         acknowledge();
         pass(8000);
@@ -101,7 +101,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void doesNotReportClosedConnection() {
+    void doesNotReportClientAsVanishedAfterConnectionIsClosed() {
         send();
         watch.cancel();
         pass(8000);
@@ -112,7 +112,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void doesNotWatchChannelWithoutTcpInfo() {
+    void isDisabledWhenChannelProvidesNoTcpStatistics() {
         assertThat(UnacknowledgedDataWatch.of(channel, Duration.ofSeconds(8), () -> {}))
                 .isNull();
     }

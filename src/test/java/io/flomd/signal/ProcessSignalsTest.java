@@ -30,7 +30,7 @@ class ProcessSignalsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"KILL", "SEGV", "NOPE"})
-    void returnsFalseForReservedOrUnknownSignal(String name) {
+    void refusesToRegisterHandlerForReservedOrUnknownSignal(String name) {
         assertThat(ProcessSignals.receive(name, received -> {})).isFalse();
     }
 

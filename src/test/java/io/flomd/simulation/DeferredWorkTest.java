@@ -35,7 +35,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void missesNoWaiterWhenGrantingLocksInBatches() throws ReflectiveOperationException {
+    void overlooksNoWaitingRequestWhenGrantingLocksInBatches() throws ReflectiveOperationException {
         ((Runnable) small.loadClass("io.flomd.table.SlicedTraces")
                         .getConstructor()
                         .newInstance())
@@ -43,7 +43,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void clusterStaysConsistentWhenLockTableDefersWork() throws ReflectiveOperationException {
+    void clusterStaysConsistentWhenLockTableWorksInTinyBatches() throws ReflectiveOperationException {
         LongFunction<String> simulation = SeededCluster.WITH_FAULTS.of(small);
         for (long seed = 0; seed < Seeds.runs(CLUSTERS); seed++) {
             assertThat(simulation.apply(seed)).as("seed %s", seed).isNull();

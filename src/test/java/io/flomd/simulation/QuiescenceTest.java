@@ -41,7 +41,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void keepsSendingHeartbeatsBeforeClusterIsUpgraded() {
+    void idleClusterKeepsWritingHeartbeatsToLogUntilItIsUpgraded() {
         start(3);
         long before = entries;
         assertThat(nodes).noneMatch(ClusterNode::isQuiescent);
@@ -90,7 +90,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void locksStaySafeWhenQuiescenceIsCombinedWithOtherFeatures() {
+    void locksStaySafeWhenIdleClusterRunsWithRandomMixOfFeatures() {
         int[] quiescentVictims = new int[1];
         Seeds.checkEach(
                 48,

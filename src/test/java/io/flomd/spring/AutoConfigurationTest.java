@@ -224,7 +224,7 @@ class AutoConfigurationTest {
                 "[fe80::1%eth0]:1 | [fe80::1%eth0]:1",
                 "::ffff:192.0.2.1, locks_2 | [::ffff:192.0.2.1]:28015,locks_2:28015"
             })
-    void acceptsHostNamesAndIpAddresses(String server, String meaning) {
+    void serverPropertyAcceptsHostNamesAndIpAddresses(String server, String meaning) {
         runner.withPropertyValues("flom.client.server=" + server)
                 .run(context -> assertThat(
                                 context.getBean(FlomClient.class).settings().server())
@@ -460,7 +460,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void electsLeaderWhenRoleIsSet() {
+    void startsLeaderElectionWhenLeaderRolePropertyIsSet() {
         try (TestServer server = new TestServer(Instance.LEASES)) {
             runner.withPropertyValues(
                             "flom.client.server=127.0.0.1:" + server.address().getPort(),

@@ -96,7 +96,7 @@ class GracefulShutdownTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void letsJobFinishWhenItStartsDuringShutdown(boolean waitsBefore) {
+    void shutdownWaitsForJobThatGetsItsLockAfterShutdownHasBegun(boolean waitsBefore) {
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         CompletableFuture<Void> destroying = new CompletableFuture<>();
@@ -144,7 +144,7 @@ class GracefulShutdownTest {
     }
 
     @Test
-    void cancelsLockRequestsWhenClientsAreAboutToClose() throws Exception {
+    void cancelsWaitingAndNewLockRequestsInLastPhaseOfShutdown() throws Exception {
         RunningJobs jobs = new RunningJobs(() -> Instance.LIMIT);
         LockRequest request = LockRequest.of("/task");
         try (TestServer server = new TestServer(Instance.LEASES);

@@ -279,7 +279,7 @@ class LockedTest {
 
     @ParameterizedTest
     @CsvSource({"7/8, /orders/7%2F8", "a b, /orders/a b", "../.., /orders/..%2F.."})
-    void escapesSlashesInArgument(String id, String name) throws Exception {
+    void escapesSlashesWhenMethodArgumentIsInsertedIntoLockName(String id, String name) throws Exception {
         orders.change(id, () -> {
             assertThat(isFree(name)).isFalse();
             return "";
@@ -287,7 +287,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsNullOrEmptyArgument() {
+    void rejectsNullOrEmptyArgumentUsedInLockName() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.change("", () -> ""))
                 .withMessageContaining("name '/orders/#{#id}': '#id' gives an empty text");
@@ -309,7 +309,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsArgumentWithoutCustomToStringMethod() {
+    void rejectsArgumentInLockNameUnlessItOverridesToString() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.ship(new Key("7")))
                 .withMessageContaining("name '/shipments/#{#key}'")
@@ -333,7 +333,7 @@ class LockedTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void acceptsArgumentWithCustomToStringMethod(Object value) {
+    void acceptsArgumentInLockNameIfItOverridesToString(Object value) {
         assertThat(orders.ship(value)).isEqualTo("shipped");
         assertThat(orders.ship(List.of(value))).isEqualTo("shipped");
     }
@@ -585,7 +585,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsParameterReferenceWithoutBraces() {
+    void rejectsLockNameThatRefersToMethodParameterWithoutBraces() {
         class Text {
             @Locked("/orders/#id")
             public void change(String id) {}

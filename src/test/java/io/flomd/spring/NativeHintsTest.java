@@ -18,7 +18,7 @@ class NativeHintsTest {
     private final RuntimeHints hints = new RuntimeHints();
 
     @Test
-    void registersHintsForPropertiesAndLockNames() {
+    void registersReflectionHintsForPropertiesAndLockNameExpressions() {
         new NativeHints().registerHints(hints, getClass().getClassLoader());
         for (Class<?> bound : new Class<?>[] {
             FlomClientProperties.class, FlomClientProperties.Leader.class, FlomClientProperties.Shedlock.class
@@ -34,7 +34,7 @@ class NativeHintsTest {
     }
 
     @Test
-    void registersHintForOptionalTransactionSupport() {
+    void registersReflectionHintForTransactionSynchronization() {
         new NativeHints().registerHints(hints, getClass().getClassLoader());
         assertThat(REFLECTION.onType(TransactionSynchronization.class)).accepts(hints);
     }

@@ -85,7 +85,7 @@ class ObservedClientTest {
 
     /** Schedulers log the exception of each job, so repeated stack traces would flood the log. */
     @Test
-    void includesStackTraceOnlyInFirstExceptionDuringOutage() {
+    void omitsStackTraceFromRepeatedExceptionsWhileServerIsDown() {
         server.close();
         assertThat(failure().getStackTrace()).isNotEmpty();
         FlomException second = failure();
@@ -103,7 +103,7 @@ class ObservedClientTest {
     }
 
     @Test
-    void retriesDuringOutageAndPreservesInterruptStatus() {
+    void uninterruptibleAcquireRetriesDuringOutageAndKeepsInterruptFlag() {
         try (ServerPlace place = new ServerPlace(0);
                 Instance waiting = new Instance(place.port(), Duration.ofSeconds(30))) {
             CompletableFuture<Boolean> isInterrupted = waiting.begin(() -> {

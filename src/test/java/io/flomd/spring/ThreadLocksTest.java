@@ -194,7 +194,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackEvenWhenCallerCatchesLockLoss() {
+    void rollsBackTransactionEvenIfCallerCatchesLockLostException() {
         run(shop -> assertRolledBack(() -> assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> shop.take(() -> {
                     write();
@@ -281,7 +281,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rejectsUpgradeWhenThreadHoldsTooManyConflictingLocks() {
+    void rejectsUpgradeBlockedByMoreThan64LocksOfSameThread() {
         run(shop -> {
             inTransaction(manager, () -> {
                 IntStream.range(0, LockSelection.MAX_BESIDE).forEach(shop::order);
@@ -310,7 +310,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void releasesLockOnReturnWhenMethodHasItsOwnTransaction() {
+    void methodWithOwnTransactionReleasesLockBeforeOuterTransactionEnds() {
         run(shop -> inTransaction(manager, () -> {
             shop.item();
             awaitFree("/items");
@@ -318,7 +318,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void enforcesMinimumHoldTimeWithinOneTransaction() {
+    void secondCallInSameTransactionCannotLockUntilMinimumHoldTimeEnds() {
         run(shop -> inTransaction(manager, () -> {
             assertThat(shop.mail()).isPresent();
             assertThat(shop.mail()).isEmpty();
@@ -333,7 +333,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void enforcesMinimumHoldTimeWhenParentPathIsLocked() {
+    void honorsMinimumHoldTimeEvenIfThreadAlreadyHoldsParentPath() {
         run(shop -> inTransaction(manager, () -> {
             shop.allOrders(() -> {});
             shop.withOrder(
@@ -344,7 +344,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void minimumHoldTimeDoesNotBlockNestedCall() {
+    void methodCanReenterLockThatItsCallerHoldsWithMinimumHoldTime() {
         run(shop -> shop.countOnce(() -> shop.take(this::write)));
         assertThat(database.queryForList("select id from writes")).hasSize(1);
     }
@@ -371,7 +371,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void supportsTransactionManagerWithImmutableListenerList() {
+    void rollsBackOnLockLossEvenIfTransactionListenerListIsImmutable() {
         TransactionExecutionListener own = new TransactionExecutionListener() {};
         manager.setTransactionExecutionListeners(List.of(own));
         run(shop -> assertThatExceptionOfType(LockLostException.class)

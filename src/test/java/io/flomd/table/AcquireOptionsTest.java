@@ -136,7 +136,7 @@ class AcquireOptionsTest {
 
     /** A flom command that runs inside another flom command is a nested task. */
     @Test
-    void nestedCommandInheritsPriorityOfBlockedWaiter() {
+    void nestedFlomCommandInheritsPriorityOfWaiterBlockedByOuterCommand() {
         acquire("/jobs/a", LockMode.EX, 1, priority(0), "1");
         acquire("/jobs", priority(AcquireOptions.MAX_PRIORITY));
         long inner = acquire("/jobs/b", LockMode.EX, 1, priority(0), "1:2");
@@ -146,7 +146,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void newRequestReplacesOlderWaiterOfSameGroup() {
+    void newRequestReplacesWaitingRequestWithSameGroupName() {
         acquire("a", priority(0));
         AcquireOptions deploy = new AcquireOptions(0, "deploy", null, "version 7", false);
         long first = acquire("a", deploy);
@@ -177,7 +177,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void waiterForSpecificElementDoesNotBlockOtherElements() {
+    void waiterForOneElementOfSetDoesNotBlockRequestsForFreeElements() {
         AcquireOptions second = new AcquireOptions(0, null, "g", null, false);
         long holder = acquire("r.g.b", second);
         long waiter = acquire("r.g.b", second);
@@ -200,7 +200,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takeoverGoesAheadOfAllWaiters() {
+    void takingOverHeldLockBypassesEvenHighestPriorityWaiter() {
         long job = acquire("a", priority(0));
         acquire("a", priority(AcquireOptions.MAX_PRIORITY));
         log.clear();
@@ -213,7 +213,7 @@ class AcquireOptionsTest {
      * that a client can request.
      */
     @Test
-    void takeoverGoesAheadOfWaiterWithInheritedPriority() {
+    void forcedTakeoverOfLockOutranksEvenAnInheritedPriority() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         apply(new LockCommand.Acquire(new SessionId(0, job), 2, 0, request("/jobs/b", LockMode.EX, 1)));
@@ -226,7 +226,7 @@ class AcquireOptionsTest {
 
     /** This timestamp resource issues only one value per minute. */
     @Test
-    void takeoverRevokesNothingWhenItCannotBeGrantedYet() {
+    void takingLockByForceEvictsNoHolderIfRequestStillCouldNotBeGranted() {
         acquire("_t_%H%M[1]", priority(0));
         log.clear();
         acquire("_t_%H%M[1]", new AcquireOptions(0, null, null, "urgent", true));
@@ -234,7 +234,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takeoverRevokesNewestLockFirst() {
+    void takingSemaphorePermitByForceEvictsNewestHolderFirst() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         long young = acquire("n[3]", LockMode.EX, 1, priority(0));
         acquire("n[3]", LockMode.EX, 1, new AcquireOptions(0, null, null, "urgent", true));
@@ -255,7 +255,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takeoverOfOnePathLeavesOtherPathsLocked() {
+    void takingOverLockOnOnePathDoesNotRevokeLocksOnSiblingPaths() {
         long job = acquire("/jobs/a", priority(0));
         for (int i = 0; i < LockTable.MAX_LOST_PER_COMMAND; i++) {
             acquire("/jobs/" + i, priority(0));
@@ -270,7 +270,7 @@ class AcquireOptionsTest {
      * raised.
      */
     @Test
-    void ignoresOptionsBeforeClusterIsUpgraded() {
+    void ignoresNewAcquireOptionsUntilAllNodesSupportThem() {
         LockTable old = new LockTable(LockTable.TASKS_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("r.g.b"), LockMode.EX, 2, true, true, 0)

@@ -57,7 +57,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void doesNotOpenSessionWithOutdatedId() {
+    void doesNotOpenSessionUnlessItsIdIsHigherThanPreviousIdsOfItsNode() {
         apply(open(B));
         assertThat(apply(new CloseSession(B, 1, now))).containsExactly("ended 2 CLOSED");
         assertIgnored(open(B));
@@ -122,7 +122,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void ignoresOutdatedSettings() {
+    void ignoresSettingsUnlessTheirVersionIsNewer() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R, LockMode.PR));

@@ -31,7 +31,7 @@ class CompoundPropertiesTest {
     }
 
     @Test
-    void keepsInvariantsDuringClusterUpgrade() {
+    void randomMultiLockRequestsKeepTableConsistentAcrossClusterUpgrade() {
         Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
             List<LockCommand> steps = new ArrayList<>(trace.steps());
             steps.add(steps.size() / 2, new LockCommand.RaiseLevel(LockTable.LEVEL_4, 0));
@@ -43,7 +43,7 @@ class CompoundPropertiesTest {
 
     /** The other tests would prove little if their traces never reached these cases. */
     @Test
-    void randomCommandsCoverRareCases() {
+    void randomCommandsReachRareOutcomesSuchAsDeadlockAndFullTable() {
         Set<String> cases = new TreeSet<>();
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = CompoundTraces.withDeadlocks(new Random(7_919L * seed));

@@ -141,7 +141,7 @@ class CompoundRequestsTest {
      * waiting for that resource.
      */
     @Test
-    void newRequestReplacesOverlappingRequestInSameGroup() {
+    void newRequestReplacesWaiterWithSameGroupNameIfTheyShareAResource() {
         clients.connect(Wish.of("a", "b"));
         Client sharing = clients.connect(Wish.of("a", "z").group("deploy"));
         Client other = clients.connect(Wish.of("a", "y").group("deploy"));
@@ -155,7 +155,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-372")
-    void preemptsPartlyGrantedRequestAtMostSixteenTimes() {
+    void multiLockRequestYieldsToHigherPriorityAtMostSixteenTimes() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.lease(Wish.of("a", "b"));
         for (int i = 0; i < LockTable.MAX_STEPS_BACK; i++) {
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"0, holds", "1, waits"})
-    void preemptsAtMost2000RequestsAtOnce(int beyondLimit, String state) {
+    void priorityRequestTakesLockFromAtMost2000PartlyGrantedRequests(int beyondLimit, String state) {
         clients.connect(Wish.of("b"));
         for (int i = 0; i < CompoundRequests.MAX_YIELDING + beyondLimit; i++) {
             clients.connect(Wish.of("a PR", "b"));
@@ -183,7 +183,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void doesNotPreemptPartlyGrantedRequestWhenPrioritiesAreEqual() {
+    void requestOfEqualPriorityCannotOvertakeWaiterForSeveralLocks() {
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("a", "b").priority(3));
 
@@ -209,7 +209,7 @@ class CompoundRequestsTest {
      * job's request goes on to wait for its second lock.
      */
     @Test
-    void backgroundJobDoesNotDeadlockWithTaskThatStartedIt() {
+    void reportsNoDeadlockWhenBackgroundJobWaitsForLockOfItsParentTask() {
         Client blocker = clients.connect(Wish.of("a"));
         Client background = clients.connect(Wish.of("a", "b").task("1:2"));
         clients.connect(Wish.of("b").task("1"));
@@ -223,7 +223,7 @@ class CompoundRequestsTest {
 
     /** Rule LK-363: a lock on an unrelated path does not cause priority inheritance. */
     @Test
-    void taskInheritsPriorityOnlyWhenItBlocksHighPriorityWaiter() {
+    void holderInheritsPriorityOnlyFromWaiterThatItBlocks() {
         clients.connect(Wish.of("/t/a/1").task("blocking"));
         clients.connect(Wish.of("/t/b").task("elsewhere"));
         clients.connect(Wish.of("/t/a").priority(5));
@@ -250,7 +250,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-376")
-    void takeoverGetsAllLocksOrRevokesNothing() {
+    void takeoverRevokesHoldersOnlyIfItCanGetAllRequestedLocks() {
         Client job = clients.connect(Wish.of("a", "_t_%H%M[1]"));
         Client other = clients.connect(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b").priority(9));
@@ -266,7 +266,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void partlyGrantedRequestSurvivesLockTakeover() {
+    void waitingRequestStillGetsAllItsLocksAfterOneIsTakenAway() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -313,7 +313,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void leaseRemembersLastFourFailureReasons() {
+    void leaseRemembersWhyItsLastFourRequestsWereRefused() {
         Client client = clients.lease(Wish.of("a").under(99));
         for (int number = 2; number <= Leases.MAX_END_REASONS; number++) {
             client.ask(number, Wish.of("a").under(99));
@@ -329,7 +329,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"4, true, 0", "4, false, 1", "3, true, 1"})
-    void shortensReopenedLeaseOnlyWhenRequested(int level, boolean shortens, int locksLeft) {
+    void reconnectingWithShorterDurationShortensLeaseOnlyOnRequest(int level, boolean shortens, int locksLeft) {
         Clients own = new Clients(level);
         Client client = own.lease(Wish.of("a"));
 

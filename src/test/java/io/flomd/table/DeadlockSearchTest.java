@@ -121,7 +121,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void findsNoDeadlockBetweenSiblingTasks() {
+    void findsNoDeadlockWhenOneSubtaskWaitsForAnotherOfSameTask() {
         ask("outer", "a", "x", LockMode.EX);
         ask("one", "a:1", "y", LockMode.EX);
         ask("two", "a:2", "y", LockMode.EX);
@@ -134,7 +134,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"x, x", "/tree, /tree/leaf", "/tree/leaf, /tree"})
-    void treatsTaskWaitingForOwnLockAsPossibleDeadlock(String first, String second) {
+    void treatsDeadlockAsUncertainWhenTaskWaitsForItsOwnLock(String first, String second) {
         ask("cut", "a", first, LockMode.EX);
         ask("new", "a", second, LockMode.EX);
         assertThat(Objects.requireNonNull(check("new").deadlock()).isCertain()).isFalse();
@@ -143,7 +143,7 @@ class DeadlockSearchTest {
 
     /** The task may have abandoned its waiting request because the connection that carried the request broke. */
     @Test
-    void ignoresRequestThatMayHaveBeenAbandoned() {
+    void ignoresWaitingRequestWhoseConnectionMayHaveBroken() {
         ask("cut", "a", "x", LockMode.EX);
         ask("holder", "b", "y", LockMode.EX);
         ask("cut too", "a", "y", LockMode.EX);
@@ -161,7 +161,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
-    void ignoresWaitingSubtaskOnceNextSubtaskStarts(int level, boolean isDeadlock) {
+    void assumesParentTaskWaitsOnlyForItsNewestSubtask(int level, boolean isDeadlock) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("other", "b", "y", LockMode.EX);
@@ -173,7 +173,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void treatsCycleWithUnnamedTaskAsPossibleDeadlock() {
+    void reportsDeadlockAsUncertainWhenOneParticipantHasNoTaskId() {
         ask("one", null, "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", null, "y", LockMode.EX);
@@ -250,7 +250,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void ignoresTaskDeadlocksBeforeClusterIsUpgraded() {
+    void reportsNoDeadlockUntilClusterIsUpgraded() {
         table = new LockTable(LockTable.FIRST_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);

@@ -53,7 +53,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void leavesNoBacklogWhenWorkFillsExactlyOneBatch() {
+    void reportsNoPendingWorkWhenWaitersFillExactlyOneBatch() {
         acquire(A, "x", LockMode.EX, true);
         for (int i = 0; i < SLICE; i++) {
             acquire(B, "x", LockMode.PR, true);
@@ -78,7 +78,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void grantsWaitersInBatchesAfterResourceIsCreated() {
+    void grantsLocksInBatchesToRequestsThatWaitedForResourceCreation() {
         awaitCreation();
         assertThat(granted(acquire(A, "/x/own", LockMode.EX, true)).size()).isEqualTo(1 + SLICE);
         assertThat(table.hasOverdueWork()).isTrue();
@@ -93,7 +93,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void doesNotGrantRequestCancelledBetweenBatches() {
+    void cancelsWaitingRequestWhileLongQueueIsBeingGrantedInBatches() {
         awaitCreation();
         acquire(A, "/x/own", LockMode.EX, true);
         String last = "/x/" + (MANY - 1);
@@ -117,7 +117,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void refusesWaitersInBatchesWhenTimestampsRunOut() {
+    void refusesWaitersInBatchesWhenLoweredLimitForbidsMoreTimestamps() {
         acquire(A, "_t_%S[1]", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "_t_%S[1]", LockMode.EX, true);

@@ -28,7 +28,7 @@ class HierarchicalResourceCostTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void visitsDescendantsOnceWhenManyReadersReleaseOnePath() {
+    void releasesManyReadLocksOnParentPathInLinearTime() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a", LockMode.PR);
@@ -117,7 +117,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void eachBatchOfGrantsVisitsFewPaths() {
+    void boundsWorkPerCommandWhenReleaseUnblocksWaitersOnManyPaths() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a/b", LockMode.EX);
         acquire(table, OTHER, "/a/c", LockMode.EX);

@@ -43,7 +43,7 @@ class LeaseOrderTest {
     }
 
     @Test
-    void changesNothingWhenCommandIsRepeatedImmediately() {
+    void repeatingLastLeaseCommandLeavesLockTableUnchanged() {
         LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
         for (LockCommand command : conversation()) {
             List<LockEffect> first = table.apply(command);

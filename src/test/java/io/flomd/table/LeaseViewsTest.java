@@ -28,7 +28,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void reportsOutcomeOnlyAfterRequestHasFinished() {
+    void reportsFinalStatusOfLockRequestOnlyAfterItHasEnded() {
         Client client = clients.lease(Wish.of("a"));
         assertThat(table.endedRequest(client.key(), 1)).isNull();
 
@@ -42,7 +42,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void reportsDeadlineOnlyWhileRequestIsWaiting() {
+    void reportsWaitDeadlineOnlyForRequestThatIsStillWaiting() {
         Client holder = clients.lease(Wish.of("a"));
         Client waiter = clients.lease(Wish.of("a"), new LockTimes(5 * SECOND, 0, 0));
 

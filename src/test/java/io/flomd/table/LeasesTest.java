@@ -19,7 +19,7 @@ class LeasesTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
 
     @Test
-    void repeatedRequestNumberReturnsSameLock() {
+    void doesNotGrantSecondLockWhenRequestNumberIsReused() {
         open(ANNA, 30);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE))
                 .containsExactly("created a", "granted 2.1 token 1 now", "stands 1 HELD token 1");
@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsDelayedRequestExactlyOnce() {
+    void grantsRequestThatArrivesOutOfOrderExactlyOnce() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -127,7 +127,7 @@ class LeasesTest {
     }
 
     @Test
-    void acceptsOldRequestNumberOnlyIfNeverUsed() {
+    void acceptsOutOfOrderRequestOnlyIfItsNumberIsUnused() {
         open(ANNA, 30);
         acquire(ANNA, 3, "a", LockTimes.NONE);
         release(ANNA, 9);
@@ -145,7 +145,7 @@ class LeasesTest {
     }
 
     @Test
-    void remembersLimitedNumberOfGapsInRequestSequence() {
+    void forgetsOldestSkippedRequestNumbersWhenClientSkipsTooMany() {
         open(ANNA, 30);
         // Use only even request numbers, so that each odd number is recorded as skipped.
         for (int even = 2; even <= 2 * (SkippedNumbers.MAX_RANGES + 1); even += 2) {
@@ -169,7 +169,7 @@ class LeasesTest {
      * numbers that are skipped from then on.
      */
     @Test
-    void remembersSkippedRequestNumbersAfterTableUpgrade() {
+    void startsTrackingGapsInRequestNumbersOnceClusterIsUpgraded() {
         LockTable risen = new LockTable(2, table.state.limits, TableZone.UTC, 1);
         risen.apply(new LeaseCommand.Open(ANNA, 0, CLIENT, 30 * SECOND));
         for (int number = 10; number < 10 + EndedRequests.REMEMBERED + 1; number++) {
@@ -239,7 +239,7 @@ class LeasesTest {
      * is allowed to expire them.
      */
     @Test
-    void reportsNoBacklogWhileLeaseExpiryIsPaused() {
+    void doesNotCountLeasesAsOverdueWhileExpiryIsPaused() {
         open(ANNA, 30);
         open(BEN, 30);
         for (int number = 1; number <= LockTable.MAX_DEADLINES_PER_COMMAND; number++) {

@@ -54,7 +54,7 @@ class LockScriptsTest {
                 "leases",
                 "lease-times"
             })
-    void everyScriptProducesExpectedOutput(String name) throws IOException {
+    void replayedLockScenariosMatchTheirGoldenFiles(String name) throws IOException {
         Path file = SCRIPTS.resolve(name + ".txt");
         List<String> expected = Files.readAllLines(file);
         List<String> played = new ArrayList<>();

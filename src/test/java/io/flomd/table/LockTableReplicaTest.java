@@ -57,7 +57,7 @@ class LockTableReplicaTest {
     }
 
     @Test
-    void restoredTableMatchesOriginalWithManyDeadlines() {
+    void tableWithManyDeadlinesIsRestoredCorrectlyFromSnapshot() {
         Seeds.check(TRACES_OF_MANY, Traces::many, LockTableReplicaTest::survivesRestoring);
     }
 

@@ -93,7 +93,7 @@ class LockTableTest {
     }
 
     @Test
-    void rotatesThroughTheElementsOfASet() {
+    void grantsEachClientTheNextFreeElementOfASet() {
         open(A, B, C);
         assertThat(acquire(A, "a.b", LockMode.NL)).contains("granted 1.1 token 1 now a");
         assertThat(acquire(B, "a.b", LockMode.NL)).contains("granted 2.1 token 2 now b");
@@ -125,7 +125,7 @@ class LockTableTest {
     }
 
     @Test
-    void doesNotCountOvertakingWhileLimitIsDisabled() {
+    void countsHowOftenWaiterIsOvertakenOnlyWhileOvertakeLimitIsSet() {
         open(A, B, C);
         configure(1, -1);
         acquire(A, "r", LockMode.PR);
@@ -152,7 +152,7 @@ class LockTableTest {
     }
 
     @Test
-    void detectsWhetherSettingsDiffer() {
+    void detectsWhenGivenLimitsOrTimeZoneDifferFromCurrentOnes() {
         configure(1, 5);
         LockLimits limits = TestLimits.of(10, 10, 10, 5, 10);
         assertThat(table.hasSettings(limits, TableZone.UTC)).isTrue();

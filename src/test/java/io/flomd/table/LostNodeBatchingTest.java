@@ -41,7 +41,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void servesOtherSessionsBetweenBatches() {
+    void servesOtherSessionsWhileLocksOfLostNodeAreBeingReleased() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         hold(OTHER, 1);
@@ -52,7 +52,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void ignoresSessionCommandsAfterNodeIsLost() {
+    void ignoresCommandsFromSessionsOfLostNode() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);
@@ -62,7 +62,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void cleanupKeepsNewSessionsOfRecoveredNode() {
+    void endsOnlyOldSessionsWhenLostNodeReturnsAndOpensNewOne() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);

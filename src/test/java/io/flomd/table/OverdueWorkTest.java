@@ -56,7 +56,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void servesAllWaitingReadersAfterResourceIsCreated() {
+    void grantsLockToAllReadersThatWaitedForResourceToBeCreated() {
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "config", LockMode.PR, false);
         }
@@ -68,7 +68,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void issuesTimestampOnTimeDespiteBacklog() {
+    void issuesNextTimestampWhenDueEvenIfManyRequestsAreWaiting() {
         apply(new LockCommand.Configure(1, 0, TestLimits.of(100, 10 * SLICE, 10 * SLICE, 0, 9), TableZone.UTC));
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "_t_%Y%m%d%H[9]", LockMode.EX, false);
@@ -81,7 +81,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void stuckWaiterDoesNotBlockSiblingPaths() {
+    void waiterThatStaysBlockedDoesNotDelayGrantsOnSiblingPaths() {
         SessionId top = session();
         acquire(top, "/t", LockMode.PR, true);
         SessionId twice = session();
@@ -106,7 +106,7 @@ class OverdueWorkTest {
      * must later remove the resource as unused.
      */
     @Test
-    void restoredTableRemovesResourceAtSameTimeAsOriginal() {
+    void unusedResourceExpiresAtSameTimeAfterRestoreFromSnapshot() {
         for (int i = 0; i < MANY + SLICE; i++) {
             acquire(session(), "/x/" + i, LockMode.PR, false);
         }
@@ -123,7 +123,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void resumesIssuingTimestampsWhenLimitIsRaised() {
+    void resumesIssuingTimestampsWhenTheirMaximumCountIsRaised() {
         acquire(session(), "_t_%S[9]", LockMode.EX, true);
         apply(new LockCommand.Tick(5_000_000));
         acquire(session(), "_t_%S[9]", LockMode.EX, true);

@@ -52,7 +52,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void filteredItemsCountTowardsPageLimit() {
+    void itemsThatDoNotMatchFilterStillCountTowardsPageLimit() {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             acquire(i, "/a/" + i, true);

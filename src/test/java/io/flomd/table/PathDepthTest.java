@@ -30,7 +30,7 @@ class PathDepthTest {
     }
 
     @Test
-    void depthLimitAppliesOnlyToPaths() {
+    void pathDepthLimitDoesNotApplyToNamesWithDots() {
         LockTable table = opened(limits(1));
         assertThat(acquire(table, A, "/a")).contains("granted 1.1 token 1 now");
         assertThat(acquire(table, A, "/a/b")).containsExactly("refused 1.2 PATH_TOO_DEEP now");

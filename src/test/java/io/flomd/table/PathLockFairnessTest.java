@@ -35,7 +35,7 @@ class PathLockFairnessTest {
     }
 
     @Test
-    void protectsAllWaitersBeforeClusterIsUpgraded() {
+    void protectsAllWaitersFromBeingOvertakenUntilClusterIsUpgraded() {
         LockTable table = crowd(LockTable.LEVEL_3 - 1);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isFalse();

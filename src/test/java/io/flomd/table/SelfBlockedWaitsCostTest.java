@@ -32,7 +32,7 @@ class SelfBlockedWaitsCostTest {
     }
 
     @Test
-    void staysFastWhenManyHoldersWaitForStrongerLock() {
+    void releaseStaysFastWhenManyHoldersWaitForStrongerLock() {
         crowd("simple", LockMode.NL, 0, 0, 0);
     }
 

@@ -69,7 +69,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesQueuedRequestWhenTimestampsRunOut() {
+    void refusesWaiterWhenResourceCannotRememberMoreIssuedTimestamps() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 2), "UTC");
         acquire(table, A, "_t_%S[1]", 0);
         acquire(table, B, "_t_%S[1]", SECOND);
@@ -85,7 +85,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void stopsIssuingTimestampsAtConfiguredLimit() {
+    void issuesNoMoreThanConfiguredNumberOfTimestamps() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 3), "UTC");
         for (int i = 0; i < 3; i++) {
             assertThat(element(acquire(table, A, "_t_%S[9]", i * SECOND))).isEqualTo("0" + i);
@@ -117,7 +117,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void issuesNoDuplicateHourInZoneWithHalfHourOffset() {
+    void keepsHourlyTimestampsUniqueInTimeZoneWithHalfHourOffset() {
         LockTable table = table(LockLimits.INITIAL, "Asia/Kolkata");
         assertThat(element(acquire(table, A, "_t_%Y%m%d.%H[9]", 40 * 60 * SECOND)))
                 .isEqualTo("19700101.06");
@@ -159,7 +159,7 @@ class SequenceAndTimestampTest {
         "America/Caracas, 2007-12-09T07:00:00Z, -14400, VET, -16200, VET",
         "Asia/Pyongyang, 2015-08-14T15:00:00Z, 32400, KST, 30600, KST"
     })
-    void issuesNoDuplicateWhenZoneOffsetChangesPermanently(
+    void issuesNoDuplicateTimestampWhenTimeZoneChangesItsOffset(
             String zone, Instant change, int offset, String name, int offsetAfter, String nameAfter) {
         LockTable table = new LockTable(
                 LockLimits.INITIAL,
@@ -186,7 +186,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void delaysNextTimestampWhenClocksGoBackPermanently() {
+    void delaysNextTimestampWhenTimeZoneLowersItsStandardUtcOffset() {
         long change = Instant.parse("2014-10-25T22:00:00Z").getEpochSecond();
         LockTable table = new LockTable(
                 LockLimits.INITIAL,
@@ -207,7 +207,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void issuesNoDuplicateAfterTimeZoneChange() {
+    void issuesNoDuplicateTimestampAfterTimeZoneChange() {
         LockTable table = table(LockLimits.INITIAL, "Asia/Kolkata");
         assertThat(element(acquire(table, A, "_t_%F.%T[9]", SECOND))).isEqualTo("1970-01-01.05:30:01");
         table.apply(new LockCommand.Configure(1, 2 * SECOND, LockLimits.INITIAL, TableZone.UTC));
@@ -230,14 +230,14 @@ class SequenceAndTimestampTest {
         "Europe/Moscow, MSK",
         "Asia/Pyongyang, KST"
     })
-    void zoneAbbreviationMatchesCLibrary(String zone, String name) {
+    void timestampUsesSameTimeZoneAbbreviationAsCLibrary(String zone, String name) {
         LockTable table = table(LockLimits.INITIAL, zone);
         long summer2018 = Instant.parse("2018-07-01T00:00:00Z").getEpochSecond() * SECOND;
         assertThat(element(acquire(table, A, "_t_%S.%Z[1]", summer2018))).isEqualTo("00." + name);
     }
 
     @Test
-    void refusesSecondRequestWhenTimestampNeverChanges() {
+    void refusesSecondTimestampWhenFormatIsTooCoarseToGiveNewValue() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format : new String[] {"%%H%C", "%%S", "%%H%Y", "%%S%B"}) {
             String name = "_t_" + format + "[9]";
@@ -250,7 +250,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesFormatThatIsTooLong() {
+    void refusesTimestampFormatThatIsTooLong() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format :
                 new String[] {"%%S" + "%Z".repeat(1400), "%S" + "%A".repeat(1300), "%S" + "x".repeat(3000)}) {

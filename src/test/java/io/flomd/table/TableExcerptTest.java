@@ -18,7 +18,7 @@ class TableExcerptTest {
     private final Clients clients = new Clients();
 
     @Test
-    void copiesOnlyRelatedResources() {
+    void copiesOnlyResourcesThatARevocationCanAffect() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("unrelated"));
@@ -32,7 +32,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void copiesChildrenOfParentLock() {
+    void excerptContainingParentLockAlsoContainsItsChildLocks() {
         Client parent = clients.lease(Wish.of("/prod"));
         Client running = clients.connect(Wish.of("/prod/db").under(parent.token()));
         Client waiting = clients.connect(Wish.of("/prod/db").under(parent.token()));
@@ -44,7 +44,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void copiesAllResourcesThatSessionHolds() {
+    void excerptIncludesEveryResourceThatSessionHolds() {
         Client holder = clients.connect(Wish.of("a"));
         holder.ask(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b"));
@@ -56,7 +56,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void enforcesResourceLimitOfOriginalTable() {
+    void countsResourcesThatWereNotCopiedTowardsTheResourceLimit() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("unrelated"));
         Client waiter = clients.connect(Wish.of("a", "b"));
@@ -68,7 +68,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void returnsNullWhenCopyWouldExceedMaximumSize() {
+    void createsNoExcerptThatWouldExceedMaximumSize() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("a"));
         ResourceName name = ResourceName.of("a");
@@ -79,7 +79,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void returnsNullForClosedSession() {
+    void createsNoExcerptForClosedSession() {
         Client holder = clients.connect(Wish.of("a"));
         holder.close();
 

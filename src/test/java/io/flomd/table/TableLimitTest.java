@@ -41,7 +41,7 @@ class TableLimitTest {
 
     @ParameterizedTest
     @EnumSource
-    void refusesFirstRequestBeyondLimit(TableLimit limit) {
+    void acceptsRequestsUpToEachTableLimitAndRefusesTheNext(TableLimit limit) {
         long number = limit == TableLimit.TABLE_BYTES
                 ? NUMBER * MemoryEstimate.ofLockedResource(ResourceName.of("a"))
                 : NUMBER;

@@ -104,7 +104,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void usesSettingsOfSnapshotUntilReconfigured() {
+    void enforcesNewLimitsWhenRestoredTableIsReconfigured() {
         fill(2);
         LockTable restored = WholeTable.restore(WholeTable.snapshot(table));
         restored.apply(new LockCommand.Configure(

@@ -50,7 +50,7 @@ class TimestampResourceCostTest {
                 "%%M%a%Z%z",
                 "%%H%B%A%U"
             })
-    void staysFastWhenTimestampsRepeat(String start) {
+    void limitsWorkPerRequestWhenFormatYieldsRepeatingTimestamps(String start) {
         String format = start + "%C".repeat(TimestampFormat.MAX_CODES - start.length() / 2);
         ResourceName name = ResourceName.of("_t_" + format + "[1000]");
         table.apply(SessionCommands.open(A, 0));

@@ -55,7 +55,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void rejectsUpgradeOfMoreThan64HeldLocks() {
+    void rejectsUpgradeThatListsMoreThan64HeldLocks() {
         for (int i = 0; i < Compound.MAX_BESIDE; i++) {
             clients.connect(Wish.of("/t/" + i).task("anna"));
         }

@@ -38,7 +38,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void findsWaiterWhenEnoughPermitsAreAvailable() {
+    void findsFirstWaiterForWhichEnoughPermitsAreAvailable() {
         WaitQueue queue = new WaitQueue(Demand.UNITS);
         add(queue, claim(1), 5);
         add(queue, claim(2), 3);
@@ -52,7 +52,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void findsWaiterWithCompatibleLockMode() {
+    void findsFirstWaiterThatRequestsOneOfTheGivenLockModes() {
         WaitQueue queue = new WaitQueue(Demand.MODES);
         add(queue, claim(1), LockMode.EX.bit());
         add(queue, claim(2), LockMode.PR.bit());

@@ -23,7 +23,7 @@ class LeaseTracesTest {
     private final Set<Class<?>> news = new HashSet<>();
 
     @Test
-    void randomCommandsCoverLeaseLifecycle() {
+    void generatedCommandsExerciseEveryStageOfLeaseLifecycle() {
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = LeaseTraces.mixed(new Random(seed));
             ReferenceLockTable table = trace.newReference();

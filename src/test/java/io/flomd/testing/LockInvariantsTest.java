@@ -74,7 +74,7 @@ class LockInvariantsTest {
     }
 
     @Test
-    void detectsHolderThatWasNeverGranted() {
+    void detectsClientThatHoldsLockWithoutHavingBeenGrantedIt() {
         create("a");
         grant(1, "a", LockMode.PR, 1, null);
         effects.remove(1);

@@ -34,7 +34,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void handsOutElementsInRoundRobinOrder() {
+    void handsOutElementsOfResourceSetInRoundRobinOrder() {
         assertThat(acquire(1, "red.green.blue", LockMode.EX)).contains("granted 1 red");
         assertThat(acquire(2, "red.green.blue", LockMode.EX)).containsExactly("granted 2 green");
         assertThat(release(1, "red.green.blue")).containsExactly("released 1");

@@ -69,7 +69,7 @@ class TracesTest {
     }
 
     @Test
-    void everyGeneratorProducesConfigurationChanges() {
+    void everyRandomCommandGeneratorProducesConfigurationChanges() {
         List<Function<Random, Trace>> generators =
                 new ArrayList<>(List.of(Traces::mixed, Traces::crowded, Traces::many, Traces::anywhere));
         for (ResourceType type : ResourceType.values()) {
@@ -88,7 +88,7 @@ class TracesTest {
     }
 
     @Test
-    void randomCommandsCanCauseBacklog() {
+    void generatedCommandsSometimesLeaveLockTableWithOverdueWork() {
         LockTable table = Traces.many(new Random(1)).newTable();
         int behind = 0;
         for (LockCommand command : Traces.many(new Random(1)).commands()) {

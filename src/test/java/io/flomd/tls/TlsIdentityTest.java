@@ -183,7 +183,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void throwsOnlyTlsFileExceptionWhenKeyIsCorrupt() throws Exception {
+    void randomlyCorruptedPrivateKeyNeverCausesUnexpectedException() throws Exception {
         TlsFiles files = authority.files(certificate -> certificate.keyPair(RSA));
         byte[] good = Base64.getMimeDecoder().decode(Sec1Sample.BASE64);
         Random random = new Random(1);

@@ -170,7 +170,7 @@ class ApiBodyTest {
     }
 
     @Test
-    void rejectsBodyParameterInQueryString() throws IOException, InterruptedException {
+    void rejectsQueryParameterThatBelongsInRequestBody() throws IOException, InterruptedException {
         assertProblem(
                 server.ask("PUT", "/things?name=a", new byte[0], KEY, "k"), "name", "in the body, not in the address");
         assertProblem(server.ask("PUT", "/things?x=a", new byte[0], KEY, "k"), "x", "no parameter");

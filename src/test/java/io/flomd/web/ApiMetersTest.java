@@ -15,7 +15,7 @@ class ApiMetersTest {
 
     @ParameterizedTest
     @EnumSource(HttpEvent.class)
-    void everyEventChangesExactlyOneMeter(HttpEvent event) {
+    void everyHttpEventUpdatesExactlyOneMeter(HttpEvent event) {
         meters.accept(event);
 
         assertThat(registry.getMeters())
@@ -24,7 +24,7 @@ class ApiMetersTest {
     }
 
     @Test
-    void incrementsCounterWhenPreviewIsTooLarge() {
+    void incrementsCounterWhenPreviewOfLockReleaseIsTooLarge() {
         meters.accept(HttpEvent.PREVIEW_TOO_LARGE);
 
         assertThat(registry.get("flom.console.limits")

@@ -136,7 +136,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void answersEveryConnectionOfSimultaneousBurst() throws IOException {
+    void answersEveryClientWhenManyConnectAtOnce() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             List<Socket> all = new ArrayList<>();
             for (int i = 0; i < 5 * MOST; i++) {
@@ -169,7 +169,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void appliesConnectionLimitAgainAfterLongPollEnds() throws IOException {
+    void longPollConnectionCountsTowardsLimitOnceItIsAnswered() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             ask(server).close();
             List<Socket> waits = List.of(ask(server), ask(server));

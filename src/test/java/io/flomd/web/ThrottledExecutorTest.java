@@ -30,7 +30,7 @@ class ThrottledExecutorTest {
     }
 
     @Test
-    void doesNotPauseAfterShutdown() throws Exception {
+    void skipsPauseBetweenTasksOnceExecutorIsShutDown() throws Exception {
         List<Long> pauses = new CopyOnWriteArrayList<>();
         ThrottledExecutor worker = new ThrottledExecutor("throttled", () -> 0, pauses::add);
 

@@ -128,7 +128,7 @@ class MessageContentTest {
                 "<msg verb='4' step='16'><network address=''/></msg>",
                 "<msg verb='5' step='8'></msg>",
             })
-    void rejectsMessageWithoutRequiredContent(String text) {
+    void rejectsMessageThatLacksRequiredElementOrAttribute(String text) {
         assertThat(reasonOf(text)).isEqualTo(Reason.MISSING_CONTENT);
     }
 

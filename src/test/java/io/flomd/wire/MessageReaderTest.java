@@ -226,7 +226,7 @@ class MessageReaderTest {
                 "&AMP;",
                 "& amp;"
             })
-    void rejectsInvalidEntitiesAnywhere(String entity) {
+    void rejectsInvalidXmlEntitiesInAttributesAndText(String entity) {
         assertThat(reasonOf(answerText("element=\"" + entity + "\""))).isEqualTo(Reason.NOT_XML);
         assertThat(reasonOfLock("unknown=\"" + entity + "\"")).isEqualTo(Reason.NOT_XML);
         assertThat(reasonOf("<msg verb='4' step='8'>" + entity + "</msg>")).isEqualTo(Reason.NOT_XML);

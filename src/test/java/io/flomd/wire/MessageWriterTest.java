@@ -60,7 +60,7 @@ class MessageWriterTest {
 
     @ParameterizedTest
     @CsvSource({"+a, ''", "+a, ' quantity=\"2\"'", "a, ' priority=\"9\"'"})
-    void ignoresIncompletelyEncodedOptions(String name, String attributes)
+    void decodesNoOptionsWhenNamePrefixOrOptionAttributesAreMissing(String name, String attributes)
             throws MalformedMessageException {
         String message = encode(new LockRequest("p", name, 5, true, 0, true, 0, false));
         LockRequest read = (LockRequest) RecordedMessages.read(message.replace("/></msg>", attributes + "/></msg>"));
@@ -129,7 +129,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void writesLongTexts() throws MalformedMessageException {
+    void longTextsSurviveEncodingAndDecoding() throws MalformedMessageException {
         for (int length = 0; length < 1000; length += 7) {
             LockAnswer answer = new LockAnswer(16, "p".repeat(length), 0, "<".repeat(length / 3), 12L);
             assertThat(RecordedMessages.read(encode(answer))).isEqualTo(answer);

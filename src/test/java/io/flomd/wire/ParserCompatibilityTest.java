@@ -53,7 +53,7 @@ class ParserCompatibilityTest {
     }
 
     @Test
-    void everyKnownIncompatibilityHasTestInput() {
+    void testInputsCoverEveryKnownDifferenceFromOriginalFlom() {
         List<String> names = PROBES.stream().map(ParserCompatibilityTest::name).toList();
         assertThat(names)
                 .hasSize(90)

@@ -108,7 +108,7 @@ class RecordedMessagesTest {
     }
 
     @Test
-    void consumesHeapAndDirectBuffers() throws MalformedMessageException {
+    void parsesMessagesFromHeapAndDirectBuffers() throws MalformedMessageException {
         for (String message : MESSAGES) {
             byte[] bytes = bytes("xx" + message + "yy");
             ByteBuffer direct = ByteBuffer.allocateDirect(bytes.length);

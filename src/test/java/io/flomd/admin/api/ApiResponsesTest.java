@@ -184,7 +184,7 @@ class ApiResponsesTest {
      * The blocking holders must be found even if the requested path is the last one in a large tree of locked paths.
      */
     @Test
-    void includesLocksOnParentAndChildPaths() {
+    void resourceDetailsIncludeHoldersOfParentAndChildPaths() {
         LockSession others = api.session("192.0.2.1:1");
         ApiServer.lock(others, "/prod", LockMode.CR);
         for (int i = 0; i < 200; i++) {
@@ -465,7 +465,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void rejectsChangeWithoutReason() {
+    void returns400WhenLockIsRevokedWithoutValidReason() {
         for (String query : List.of("", "?reason=", "?reason=%20", "?reason=" + "x".repeat(201))) {
             JsonNode problem = ask("DELETE", "/locks/1" + query, 400);
             assertThat(problem.get("parameter").asString()).isEqualTo("reason");

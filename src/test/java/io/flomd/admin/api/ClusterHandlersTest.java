@@ -99,7 +99,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void recordsNoEventForRefusedChange() {
+    void recordsNoClusterChangeEventWhenNodeRemovalIsRefused() {
         ApiServer.Answer answer = api.askAsOperator("DELETE", "/api/v1/cluster/members/n9?reason=gone");
         assertThat(answer.status()).isEqualTo(409);
         assertThat(answer.body().path("detail").asString()).isEqualTo("there is no node n9");
@@ -108,7 +108,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void rejectsChangeWithoutReason() {
+    void rejectsNodeRemovalWhenOperatorGivesNoReason() {
         ApiServer.Answer answer = api.askAsOperator("DELETE", "/api/v1/cluster/members/n1");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body().path("detail").asString()).contains("reason");

@@ -114,7 +114,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void unstartedStreamsDoNotCountTowardsLimit() {
+    void streamsWithoutSubscriberDoNotCountTowardsStreamLimit() {
         for (int i = 0; i < 3; i++) {
             open(null, null);
         }

@@ -59,7 +59,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void deliversResultWhenRevocationIsRetried() {
+    void retriedRevocationGetsResultAfterFirstAttemptIsAbandoned() {
         revocations.forget(revocations.expect(SESSION, "stuck (alice)"));
         CompletableFuture<List<LockEffect>> next = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);

@@ -68,7 +68,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void omitsPreviewWhenTooManyLocksAreInvolved() {
+    void doesNotPredictOutcomeOfReleaseWhenResourceHasTooManyHolders() {
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {
             ApiServer.lock(api.session("192.0.2.1:" + i), "shared", LockMode.PR);
         }
@@ -109,7 +109,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void showsBlockerCountAndLongestWaitForContendedPath() {
+    void showsNumberOfBlockingHoldersAndLongestWaitTimeForPath() {
         ask("a", "resource=/t/a&mode=PR");
         ask("b", "resource=/t/a/1&mode=PR");
         ask("c", "resource=/t/b");
@@ -122,7 +122,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevocationOverridesMinimumHoldTime() {
+    void revocationPreviewShowsWaiterGettingLockDespiteMinimumHoldTime() {
         api.askLease(ask("a", "resource=x&keep=1h"), "DELETE", "", "");
         ask("b", "resource=x");
         assertThat(outcome(tokenOf("x"))).isEqualTo("granted b");
@@ -143,7 +143,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatOlderServerRevokesJointlyAcquiredLocks() {
+    void predictsThatOlderServerRevokesAllLocksOfTheSameRequest() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");

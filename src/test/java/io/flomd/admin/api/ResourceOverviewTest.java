@@ -115,7 +115,7 @@ class ResourceOverviewTest {
     }
 
     @Test
-    void requiresFullScanWhenLockTableIsReplaced() {
+    void cannotUpdateOverviewIncrementallyAfterLockTableIsReplaced() {
         Locks locks = new Locks(Traces.mixed(new Random(1)));
         Overview<ResourceRow> known = locks.whole(locks.journal);
         assertThat(known.changes()).isNotNull();

@@ -90,7 +90,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void keepsNewConfigurationWhenTruncatingLog() throws Exception {
+    void adoptsConfigurationFromEntriesThatOverwriteFollowerLog() throws Exception {
         resultOf(patched().appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftConf().getCurrentPeers())

@@ -65,7 +65,7 @@ class ImmediateCommitAppenderNeededTest {
     }
 
     @Test
-    void ratisReportsCommitOnlyWithNextHeartbeat() throws Exception {
+    void ratisDoesNotTellFollowerAboutCommitUntilNextHeartbeat() throws Exception {
         CompletableFuture<Long> confirmedNanos = new CompletableFuture<>();
         CompletableFuture<Long> reportedNanos = new CompletableFuture<>();
         PlainRatis follower = startFollower();

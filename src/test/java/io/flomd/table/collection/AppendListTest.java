@@ -52,7 +52,7 @@ class AppendListTest {
     }
 
     @Test
-    void findsPositionInFewComparisons() {
+    void findsEntryInLongListWithoutLinearSearch() {
         List<Numbered> all = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
             all.add(new Numbered(i));

@@ -35,7 +35,7 @@ class TableZoneTest {
     }
 
     @Test
-    void findsFirstInstantAtOrAfterLocalTime() {
+    void convertsLocalTimeToInstantAcrossDaylightSavingChanges() {
         assertThat(ZONE.firstAtLocal(0, 5_000 * SECOND)).isEqualTo(1_400 * SECOND);
         assertThat(ZONE.firstAtLocal(7, 0)).isEqualTo(7);
         // This local time does not exist, because clocks are advanced past it.
@@ -55,13 +55,13 @@ class TableZoneTest {
 
     @ParameterizedTest
     @MethodSource
-    void rejectsInvalidPeriods(List<Period> periods, String rule) {
+    void rejectsTimeZoneWithInvalidListOfUtcOffsets(List<Period> periods, String rule) {
         assertThatThrownBy(() -> new TableZone("x", periods))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(rule);
     }
 
-    static Stream<Arguments> rejectsInvalidPeriods() {
+    static Stream<Arguments> rejectsTimeZoneWithInvalidListOfUtcOffsets() {
         List<Period> tooMany = new ArrayList<>(List.of(ALWAYS));
         IntStream.range(0, TableZone.MAX_PERIODS).forEach(i -> tooMany.add(new Period(i, 0, "UTC")));
         return Stream.of(

@@ -86,7 +86,7 @@ class TimestampFormatTest {
     /** Nodes of release 0.3 pad with zeros, and all nodes of a cluster must issue the same value. */
     @ParameterizedTest
     @CsvSource({"2, '001771059845.0'", "3, '  1771059845.0'"})
-    void padsEpochSecondsWithSpacesAfterClusterUpgrade(int level, String expected) {
+    void padsEpochSecondsWithZerosBeforeClusterUpgradeAndWithSpacesAfterIt(int level, String expected) {
         LockTable table = new LockTable(level, LockLimits.INITIAL, ROME, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("_t_%12s#f[1]"), LockMode.EX, 1, false, true, 0);
@@ -120,7 +120,7 @@ class TimestampFormatTest {
         "%S\\:%M, 19\\:52",
         "%%%S, %19"
     })
-    void truncatesFractionsAndKeepsUnknownCodes(String format, String expected) {
+    void truncatesFractionalSecondsAndPrintsUnknownFormatCodesLiterally(String format, String expected) {
         assertThat(parse(format).format(1_795_402_339_407_999L, ROME, false)).isEqualTo(expected);
     }
 
@@ -148,7 +148,7 @@ class TimestampFormatTest {
 
     @ParameterizedTest
     @CsvSource({"%s, true", "%F%T%z, true", "%F%T, false", "%T%z, false", "%F%T%Z, false"})
-    void detectsWhetherFormatIdentifiesUniqueInstant(String format, boolean universal) {
+    void formatIsUnambiguousOnlyWithEpochSecondsOrDateAndUtcOffset(String format, boolean universal) {
         assertThat(parse(format).isUniversal()).isEqualTo(universal);
     }
 
@@ -178,7 +178,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void differentTextsHaveDifferentFingerprints() {
+    void timesThatFormatDifferentlyHaveDifferentFingerprints() {
         Seeds.checkEach(500, random -> {
             StringBuilder text = new StringBuilder();
             for (int codes = 1 + random.nextInt(3); codes > 0; codes--) {
@@ -200,7 +200,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void differentFingerprintsHaveDifferentTexts() {
+    void instantsWithDifferentFingerprintsNeverFormatToSameText() {
         String withoutZone = CODES.replace("z", "").replace("Z", "");
         Seeds.checkEach(500, random -> {
             StringBuilder text = new StringBuilder();
@@ -221,7 +221,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void stopsParsingWhenFormatHasTooManyConversionCodes() {
+    void reportsHugeFormatAsTooLongWithoutParsingAllOfIt() {
         TimestampFormat format = parse("x%S".repeat(100_000));
         assertThat(format.isTooLong()).isTrue();
         assertThat(format.parts.size()).isEqualTo(2 * (TimestampFormat.MAX_CODES + 1));

@@ -92,7 +92,7 @@ class CredentialFilterTest {
     }
 
     @Test
-    void doesNotPenalizeClientWhenIdentityProviderIsDown() {
+    void doesNotCountFailedLoginsWhileIdentityProviderIsDown() {
         CredentialFilter filter = filter(
                 "operator-token-of-tests",
                 given -> Mono.error(new AuthenticationServiceException("connection refused")));

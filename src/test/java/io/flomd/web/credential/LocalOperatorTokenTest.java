@@ -70,7 +70,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void recreatesDeletedTokenFileOnRenewal() throws IOException {
+    void renewRecreatesTokenFileThatWasDeleted() throws IOException {
         LocalOperatorToken token = new LocalOperatorToken(List.of(directory.resolve("new")));
         token.renew();
         assertThat(names(directory)).isEmpty();
@@ -99,7 +99,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void usesFirstWritableDirectory() throws IOException {
+    void writesTokenFileToFirstWritableDirectory() throws IOException {
         Path none = Files.writeString(directory.resolve("none"), "");
         Path folder = directory.resolve("folder");
         // The second candidate is /proc, because not even root can write to it.
