@@ -15,7 +15,7 @@ export class Problem extends Error {
    * @param {{title?: string, detail?: string}} body
    */
   constructor(status, body) {
-    super(sentence(body.detail || body.title || `the server answered ${status}`));
+    super(sentence(body.detail || body.title || `the server responded with status ${status}`));
     this.status = status;
   }
 

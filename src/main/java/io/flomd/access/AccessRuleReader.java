@@ -65,7 +65,7 @@ final class AccessRuleReader {
         String[] words = BLANKS.matcher(text).replaceAll(" ").strip().split(" ");
         boolean allows = words[0].equals("allow");
         if (!allows && !words[0].equals("deny")) {
-            throw bad("begins with '" + words[0] + "'", "allow or deny, and conditions");
+            throw bad("begins with '" + words[0] + "'", "allow or deny, followed by conditions");
         }
         Set<String> seen = new HashSet<>();
         for (String word : Arrays.asList(words).subList(1, words.length)) {
@@ -88,8 +88,8 @@ final class AccessRuleReader {
             actions.removeIf(action -> allows && action.mustBeNamed());
         } else if (ofResources && !RESOURCE_ACTIONS.containsAll(actions)) {
             throw bad(
-                    "says resource, types or modes of what is done to no resource",
-                    "with them, what=" + words(RESOURCE_ACTIONS.stream().map(AccessAction::word)));
+                    "uses resource=, types= or modes= with an action that has no resource",
+                    "what=" + words(RESOURCE_ACTIONS.stream().map(AccessAction::word)));
         }
         return new AccessRule(
                 String.valueOf(index),
@@ -124,7 +124,7 @@ final class AccessRuleReader {
             default ->
                 throw bad(
                         "has '" + word + "'",
-                        "the conditions what=, from=, principal=, resource=, types= and modes=, separated by blanks");
+                        "the conditions what=, from=, principal=, resource=, types= and modes=, separated by spaces");
         }
     }
 
@@ -134,7 +134,7 @@ final class AccessRuleReader {
         } else if (IpNetwork.isNetwork(value)) {
             networks.add(IpNetwork.parse(value));
         } else {
-            throw bad("has '" + word + "'", "unix, IP addresses and networks as 192.0.2.0/24, separated by |");
+            throw bad("has '" + word + "'", "unix, IP addresses or networks such as 192.0.2.0/24, separated by |");
         }
     }
 
@@ -145,7 +145,7 @@ final class AccessRuleReader {
             T pattern = parser.apply(value);
             String allowed = validator.apply(value);
             if (allowed != null) {
-                throw bad("has '" + word + "', which names nothing", allowed);
+                throw bad("has '" + word + "', which can never match", allowed);
             }
             return pattern;
         } catch (IllegalArgumentException e) {
@@ -169,6 +169,6 @@ final class AccessRuleReader {
     }
 
     private AccessRuleException bad(String what, String allowed) {
-        return new AccessRuleException(index, "rules[" + index + "] = " + text + ": " + what + ". Allowed: " + allowed);
+        return new AccessRuleException(index, "rules[" + index + "] = " + text + ": " + what + ". Expected: " + allowed);
     }
 }

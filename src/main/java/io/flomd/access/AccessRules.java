@@ -25,7 +25,7 @@ public final class AccessRules {
      */
     public static AccessRules of(List<String> texts) {
         if (texts.size() > MAX_RULES) {
-            throw new AccessRuleException(MAX_RULES, texts.size() + " rules. Allowed: at most " + MAX_RULES);
+            throw new AccessRuleException(MAX_RULES, texts.size() + " rules; the maximum is " + MAX_RULES);
         }
         List<AccessRule> rules = new ArrayList<>();
         for (int i = 0; i < texts.size(); i++) {

@@ -32,7 +32,7 @@ final class Glob {
     Glob(String pattern, boolean ignoreCase) {
         byte[] bytes = pattern.getBytes(StandardCharsets.UTF_8);
         if (bytes.length == 0 || bytes.length > MAX_BYTES) {
-            throw new IllegalArgumentException("a pattern has 1 to " + MAX_BYTES + " bytes");
+            throw new IllegalArgumentException("a pattern must have 1 to " + MAX_BYTES + " bytes");
         }
         this.pattern = pattern;
         int words = bytes.length / 64 + 1;

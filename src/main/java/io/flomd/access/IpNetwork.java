@@ -34,7 +34,7 @@ public final class IpNetwork {
     public static IpNetwork parse(String text) {
         IpNetwork network = parseOrNull(text);
         if (network == null) {
-            throw new IllegalArgumentException("'" + text + "' is neither an IP address nor a network as 192.0.2.0/24");
+            throw new IllegalArgumentException("'" + text + "' is neither an IP address nor a network such as 192.0.2.0/24");
         }
         return network;
     }
@@ -66,7 +66,7 @@ public final class IpNetwork {
         try {
             return bytes != null && InetAddress.getByAddress(bytes).isMulticastAddress();
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address has 4 or 16 bytes", e);
+            throw new IllegalStateException("an address must have 4 or 16 bytes", e);
         }
     }
 
@@ -75,7 +75,7 @@ public final class IpNetwork {
         try {
             return isMapped(address.getAddress()) ? InetAddress.getByAddress(unmapped(address.getAddress())) : address;
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address has 4 or 16 bytes", e);
+            throw new IllegalStateException("an address must have 4 or 16 bytes", e);
         }
     }
 

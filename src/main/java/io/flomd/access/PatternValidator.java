@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PatternValidator {
     private static final String SEPARATED =
-            "several values are separated by |, and ? stands for a comma or semicolon that is meant";
-    private static final String UNQUOTED = "a pattern stands there as it is, without quotes";
-    private static final String ANY_TEXT = "names as FLoM has them, and with a slash in front any text, as /my-job";
+            "values separated by |; use ? to match a literal comma or semicolon";
+    private static final String UNQUOTED = "a pattern without quotes";
+    private static final String ANY_TEXT = "a FLoM resource name, or any text with a leading slash, such as /my-job";
 
     private static final List<String> SPECIAL_NAMES = List.of("_RESOURCE", "_s_", "_S_", "_t_");
     private static final Pattern OF_WORDS = Pattern.compile("[A-Za-z][A-Za-z0-9.\\[\\]*?]*");
@@ -35,7 +35,7 @@ final class PatternValidator {
             return SEPARATED;
         } else if (first == '/') {
             boolean isPath = !pattern.endsWith("/") && !pattern.contains("//") && !pattern.contains("\\");
-            return isPath ? null : "paths as /a/b, without a slash at the end; /a/* is what is below /a";
+            return isPath ? null : "a path such as /a/b, without a trailing slash; /a/* matches everything below /a";
         } else if (first == '*' || first == '?') {
             return null;
         } else if (!WILDCARD.matcher(pattern).find()) {
@@ -54,7 +54,7 @@ final class PatternValidator {
             return SEPARATED;
         }
         return ATTRIBUTE.matcher(pattern.toLowerCase(Locale.ROOT)).matches()
-                ? "the name alone, as web1.example.com, without CN= or DNS: in front"
+                ? "the name alone, such as web1.example.com, without a CN= or DNS: prefix"
                 : null;
     }
 

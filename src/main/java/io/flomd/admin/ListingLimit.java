@@ -53,7 +53,7 @@ public final class ListingLimit implements WebFilter {
             return PlainTextError.write(
                     exchange.getResponse(),
                     HttpStatus.SERVICE_UNAVAILABLE,
-                    "flom.http.max-listings = " + max + ": too many listings are being read; try again");
+                    "flom.http.max-listings = " + max + ": too many listings are in progress; try again");
         }
         return chain.filter(exchange).doFinally(end -> free.release());
     }

@@ -57,7 +57,7 @@ public record LockRoutes(LockEngine engine, EngineClock clock, Scheduler worker)
         } else if (!ListingFormat.isAcceptable(request)) {
             return ServerResponse.status(HttpStatus.NOT_ACCEPTABLE)
                     .contentType(ListingFormat.TEXT.type())
-                    .bodyValue("Accept: none of these is possible. Allowed: application/json, text/plain\n");
+                    .bodyValue("Accept: no supported media type; use application/json or text/plain\n");
         }
         String text = request.pathVariables()
                 .getOrDefault("name", request.queryParam("name").orElse(null));

@@ -39,7 +39,7 @@ public record LocksEndpoint(LockEngine engine, EngineClock clock) {
             text.append(parts.next());
             if (text.length() > MAX_LENGTH) {
                 return new WebEndpointResponse<>(
-                        "{\"error\":\"more than " + MAX_LENGTH + " characters: ask for a prefix, or GET /locks\"}",
+                        "{\"error\":\"more than " + MAX_LENGTH + " characters: specify a prefix, or use GET /locks\"}",
                         WebEndpointResponse.STATUS_BAD_REQUEST);
             }
         }

@@ -66,7 +66,7 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
         }
         report.awaitingCreation().forEach(waiter -> add(waiter, report, NONE, "awaits creation"));
         return isFirst && report.cutOffMicros() > 0
-                ? "This node is cut off from its cluster. These are the locks of "
+                ? "This node is cut off from its cluster. These are the locks as of "
                         + left(report.cutOffMicros() / 1_000_000) + " ago.\n" + text()
                 : text();
     }

@@ -53,7 +53,7 @@ final class BoundValues implements ApplicationContextInitializer<ConfigurableApp
                         String.valueOf(property.getValue()).strip());
                 if (NUMBER.matcher(text).matches()) {
                     throw new IllegalArgumentException(
-                            text + ": a duration needs a unit: ns, us, ms, s, m, h or d, as in 10s");
+                            text + ": a duration requires a unit (ns, us, ms, s, m, h or d), as in 10s");
                 }
             }
             boolean isOurText = result instanceof String && FlomKey.ROOT.isAncestorOf(name) && !name.equals(SECRET);

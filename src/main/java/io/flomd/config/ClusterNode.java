@@ -102,7 +102,7 @@ final class ClusterNode implements AutoCloseable {
             RatisLog log = new RatisLog(
                     settings(cluster, release),
                     identity(cluster, tls),
-                    why -> drain.getObject().drainClients("this node is removed from its cluster by " + why),
+                    why -> drain.getObject().drainClients("this node is being removed from the cluster by " + why),
                     fatalErrors);
             control = log;
             engine = new ReplicatedEngine(

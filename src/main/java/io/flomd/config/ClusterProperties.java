@@ -102,7 +102,7 @@ public record ClusterProperties(
                 .filter(member -> member.name().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new StartException(
-                        "flom.cluster.node = " + node + ": allowed is one of flom.cluster.members, which are "
+                        "flom.cluster.node = " + node + ": must be one of the names in flom.cluster.members: "
                                 + addresses().stream().map(NodeAddress::name).toList()));
     }
 
@@ -128,8 +128,8 @@ public record ClusterProperties(
         nodeSettings.values().removeIf(String::isEmpty);
         if (!nodeSettings.isEmpty()) {
             throw new StartException("flom.cluster has " + String.join(", ", nodeSettings.keySet())
-                    + " and no members: this node would grant locks without its cluster; allowed are"
-                    + " flom.cluster.members as n1=host1,n2=host2,n3=host3, or none of node, data-directory, secret"
+                    + " but no members, so this node would grant locks without its cluster; set"
+                    + " flom.cluster.members (such as n1=host1,n2=host2,n3=host3), or remove node, data-directory, secret"
                     + " and bundle");
         }
     }
@@ -139,36 +139,36 @@ public record ClusterProperties(
         own();
         if (all.size() > MAX_MEMBERS) {
             throw new StartException(
-                    "flom.cluster.members has " + all.size() + " nodes; allowed are at most " + MAX_MEMBERS);
+                    "flom.cluster.members has " + all.size() + " nodes; the maximum is " + MAX_MEMBERS);
         }
         Set<String> names = new HashSet<>();
         Set<String> places = new HashSet<>();
         for (NodeAddress member : all) {
             if (!names.add(member.name()) || !places.add(member.address().toLowerCase(Locale.ROOT))) {
                 throw new StartException(
-                        "flom.cluster.members has " + member + " and another one with the same name or address");
+                        "flom.cluster.members has " + member + " and another member with the same name or address");
             }
         }
         if (dataDirectory.isEmpty()) {
-            throw new StartException("flom.cluster.data-directory is empty; a node of a cluster needs a directory"
-                    + " of its own, on a disk that outlives the process");
+            throw new StartException("flom.cluster.data-directory is empty; each cluster node needs a directory"
+                    + " of its own on persistent storage");
         }
         if (!secret.isEmpty() && !bundle.isEmpty()) {
-            throw new StartException("flom.cluster.secret and flom.cluster.bundle are set; allowed is one of them");
+            throw new StartException("flom.cluster.secret and flom.cluster.bundle are both set; use only one of them");
         }
         if (!secret.isEmpty() && secret.length() < SharedSecret.MIN_LENGTH) {
             throw new StartException("flom.cluster.secret has " + secret.length()
-                    + " characters; allowed are at least " + SharedSecret.MIN_LENGTH
-                    + ", better 32 random ones: whoever reaches the port can try secrets at home");
+                    + " characters; the minimum is " + SharedSecret.MIN_LENGTH
+                    + ", and 32 random characters are recommended: anyone who can reach the port can guess the secret offline");
         }
         boolean listensBeyondLoopback = !listenAddress.isEmpty() && !isLoopback(listenAddress);
         if (!isSecured() && (listensBeyondLoopback || all.stream().anyMatch(member -> !isLoopback(member.host())))) {
             throw new StartException(
-                    "flom.cluster.secret is empty; allowed for "
+                    "flom.cluster.secret is empty; with "
                             + (listensBeyondLoopback
                                     ? "flom.cluster.listen-address = " + listenAddress
                                     : "nodes on other hosts")
-                            + " is a secret, the same for each, or flom.cluster.bundle: whoever reaches the port could change every lock");
+                            + ", set the same secret on every node, or set flom.cluster.bundle: otherwise anyone who can reach the port could change any lock");
         }
     }
 

@@ -140,7 +140,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
             FlomConf.Entry entry = conf.entry(key);
             Object value = value(conf, key);
             if (entry != null && value != null && (isTls || !TLS.contains(key))) {
-                String origin = key.label() + " in line " + entry.line() + " of " + conf.source();
+                String origin = key.label() + " on line " + entry.line() + " of " + conf.source();
                 values.put(mapping.getValue().name().toString(), OriginTrackedValue.of(value, new LineOrigin(origin)));
             }
         }
@@ -182,13 +182,13 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
         if (missing != null) {
             throw new FlomConfException(
                     FlomConfException.Kind.BAD_VALUE,
-                    missing.label() + " is missing in " + conf.source()
+                    missing.label() + " is missing from " + conf.source()
                             + (unknown == null
                                     ? ""
-                                    : ", and [" + unknown.section() + "]/" + unknown.key() + " in line "
-                                            + unknown.line() + " is no key")
-                            + ", so that there would be no TLS; allowed are all"
-                            + " of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or no key of [TLS]");
+                                    : ", and [" + unknown.section() + "]/" + unknown.key() + " on line "
+                                            + unknown.line() + " is not a known key")
+                            + ", so TLS would be disabled; set all"
+                            + " of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or remove all keys from [TLS]");
         }
     }
 

@@ -118,7 +118,7 @@ record FlomKey(ConfigurationPropertyName name, String defaultText, String allowe
         if (component.getType() == boolean.class) {
             return "true or false";
         }
-        throw new IllegalStateException(component + " does not say what is allowed");
+        throw new IllegalStateException(component + " does not declare its allowed values");
     }
 
     private static String duration(long days, long hours, long minutes, long seconds, long millis) {

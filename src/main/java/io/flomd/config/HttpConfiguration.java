@@ -323,6 +323,6 @@ class HttpConfiguration {
                 why -> drain.begin("POST /api/v1/drain: " + why),
                 () -> decoder != null || tokens.has(Role.OPERATOR)
                         ? null
-                        : "nobody may change anything: the service has no token for operators (flom.admin.token-directory, flom.admin.operator-token-file)");
+                        : "changes are disabled because the server has no operator token (flom.admin.token-directory, flom.admin.operator-token-file)");
     }
 }

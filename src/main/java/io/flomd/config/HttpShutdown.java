@@ -67,7 +67,7 @@ final class HttpShutdown implements SmartLifecycle, NettyServerCustomizer {
         int left = channels.size();
         if (left > 0) {
             meters.limitReached(LIMIT);
-            LOG.warn("{} HTTP connections have not finished in time and are closed (flom.http.stop-timeout)", left);
+            LOG.warn("closing {} HTTP connections that did not finish in time (flom.http.stop-timeout)", left);
         }
         channels.forEach(HttpShutdown::disconnect);
     }

@@ -142,7 +142,7 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
                         .toList()
                 : siblings;
         return new StartException(EscapedText.of(key + " = " + Secrets.shownOfUnknown(key, siblings, value))
-                + ": there is no such key (" + origin + "). Allowed are " + String.join(", ", allowed));
+                + ": unknown setting (" + origin + "). Valid settings: " + String.join(", ", allowed));
     }
 
     private static String upperCase(ConfigurationPropertyName name) {
@@ -161,7 +161,7 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
             String reference = EscapedText.of("${" + unset.getPlaceholder() + "}");
             throw new StartException(property.getName() + " refers to " + reference + ", which has no value ("
                     + StartFailureAnalyzer.origin(property) + "). Set it, or write \\" + reference
-                    + " where this text itself is meant");
+                    + " to use this text literally");
         }
     }
 
@@ -178,7 +178,7 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
                         .anyMatch(value -> value.getValue().toString().contains("${" + name));
         if (intended != null && !isReferredTo) {
             throw new StartException(EscapedText.of(
-                    name + " has no effect in " + file.getName() + ": write it there as " + intended.name()));
+                    name + " has no effect in " + file.getName() + ": in this file, write it as " + intended.name()));
         }
     }
 

@@ -115,7 +115,7 @@ class ListenerConfiguration {
     @Bean
     IdleShutdown idleShutdown(LockEngine engine, Drain drain, FatalErrorHandler fatalErrors) {
         return new IdleShutdown(
-                engine::isIdle, () -> drain.begin("nobody uses it (flom.daemon.lifespan)"), fatalErrors);
+                engine::isIdle, () -> drain.begin("it is idle (flom.daemon.lifespan)"), fatalErrors);
     }
 
     /**
@@ -152,7 +152,7 @@ class ListenerConfiguration {
             if (immediate) {
                 drain.getObject().shutDownNow();
             } else {
-                drain.getObject().begin("a client asks for it");
+                drain.getObject().begin("requested by a client");
             }
         };
         FlomServer listener = new FlomServer(

@@ -129,7 +129,7 @@ class LockingConfiguration {
         public void onFatalError(String where, Throwable cause) {
             failed.countDown();
             try {
-                LOG.error("flomd is broken and ends with exit code {}: {} failed", EXIT_CODE, where, cause);
+                LOG.error("fatal error, exiting with status {}: {} failed", EXIT_CODE, where, cause);
                 log.awaitWritten(TimeUnit.SECONDS.toMillis(MAX_SECONDS_TO_LOG));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

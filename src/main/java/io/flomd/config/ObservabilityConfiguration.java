@@ -101,7 +101,7 @@ class ObservabilityConfiguration {
             return null;
         }
         if (!ClassUtils.isPresent(TRACER, null)) {
-            LOG.warn("flom.tracing.enabled is true, but there is no tracer on the class path, so the traces are lost");
+            LOG.warn("flom.tracing.enabled is true, but there is no tracer on the class path, so traces are discarded");
         }
         return new LockTraces(registry, tracing.maxTracedLocks(), meters);
     }

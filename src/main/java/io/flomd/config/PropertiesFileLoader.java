@@ -52,7 +52,7 @@ final class PropertiesFileLoader extends PropertiesPropertySourceLoader {
             Object before = super.put(name, value);
             if (before != null && !before.equals(value) && name.toString().matches("flom\\..*]")) {
                 throw new StartException(file + " has " + name
-                        + " twice, with two values; allowed is each number once: [0], [1] and so on");
+                        + " twice, with different values; use each index only once: [0], [1] and so on");
             }
             return before;
         }

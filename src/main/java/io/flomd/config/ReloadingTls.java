@@ -72,7 +72,7 @@ final class ReloadingTls<T> implements AutoCloseable {
     enum Use {
         CLIENTS("the TLS certificate", "flom.tls", LockMeters.TLS_EXPIRY, LockMeters.TLS_RELOADS),
         NODES(
-                "the certificate for other nodes",
+                "the cluster certificate",
                 "flom.cluster",
                 LockMeters.CLUSTER_TLS_EXPIRY,
                 LockMeters.CLUSTER_TLS_RELOADS);
@@ -109,7 +109,7 @@ final class ReloadingTls<T> implements AutoCloseable {
                     }
                 }
             }
-            throw new IllegalArgumentException("it has no certificate with a key; allowed is a bundle with a keystore");
+            throw new IllegalArgumentException("the bundle has no certificate with a private key; use a bundle with a keystore");
         }
     }
 
@@ -140,7 +140,7 @@ final class ReloadingTls<T> implements AutoCloseable {
         String setting = use.section + (files == null ? ".bundle = " + bundle : "") + ": ";
         if (files == null && !bundles.getBundleNames().contains(bundle)) {
             throw new StartException(
-                    EscapedText.of(setting + "there is no such bundle; allowed are " + bundles.getBundleNames()));
+                    EscapedText.of(setting + "no such bundle; available bundles: " + bundles.getBundleNames()));
         }
         try {
             lastContent = content();
@@ -152,7 +152,7 @@ final class ReloadingTls<T> implements AutoCloseable {
         replaced = meters.counter(use.reloads, "replaced");
         failed = meters.counter(use.reloads, "failed");
         meters.gauge(use.expiry, () -> identity.expiry().getEpochSecond());
-        LOG.info("{} is that of {}, valid until {}", use.what, status().owner(), identity.expiry());
+        LOG.info("using {} of {}, valid until {}", use.what, status().owner(), identity.expiry());
         if (files == null) {
             bundles.addBundleUpdateHandler(bundle, updated -> check());
         }
@@ -210,14 +210,14 @@ final class ReloadingTls<T> implements AutoCloseable {
                 lastExpiryWarning = Instant.EPOCH;
                 replaced.increment();
                 LOG.info(
-                        "{} is replaced: new connections get that of {}, valid until {}",
+                        "reloaded {}: new connections use the certificate of {}, valid until {}",
                         use.what,
                         status().owner(),
                         next.expiry());
             }
         } catch (TlsFileException | KeyStoreException | RuntimeException e) {
             failed.increment();
-            LOG.warn("the replacement of {} cannot be used, so the old one stays: {}", use.what, e.getMessage());
+            LOG.warn("cannot reload {}, keeping the old one: {}", use.what, e.getMessage());
         }
         warnAboutExpiry();
     }
@@ -234,7 +234,7 @@ final class ReloadingTls<T> implements AutoCloseable {
         if (now.isBefore(expiry)) {
             LOG.warn("{} of {} expires at {}", use.what, status().owner(), expiry);
         } else {
-            LOG.error("{} of {} has expired at {}", use.what, status().owner(), expiry);
+            LOG.error("{} of {} expired at {}", use.what, status().owner(), expiry);
         }
     }
 

@@ -9,16 +9,16 @@ public final class ServiceHelp {
     private static final String USAGE = """
             Usage: java -jar flomd.jar [--KEY=VALUE]...
 
-            Starts the lock service. Every setting can be given here or in application.yml, as
+            Starts the lock server. Any setting can be given here or in application.yml, for example:
               --flom.daemon.unicast-address=0.0.0.0  serve clients on other hosts (127.0.0.1)
               --flom.daemon.unicast-port=28016       port for locks (28015)
-              --server.port=8081                     port for console, health and meters (8080)
+              --server.port=8081                     port for console, health and metrics (8080)
               --flom.config-file=/etc/flom.conf      read the settings of a FLoM daemon
 
               -h, --help  Show this help and exit
               --version   Print version and exit
 
-            The command that runs others while it holds a lock is flom: see flom --help
+            To run a command while holding a lock, use flom: see flom --help
             """;
 
     private ServiceHelp() {}

@@ -36,7 +36,7 @@ final class SettingsFile extends ByteArrayResource {
      */
     static SettingsFile read(Resource saved, @Nullable Charset encoding, boolean mayBeLatin1) throws IOException {
         if (saved.isFile() && saved.getFile().isDirectory()) {
-            throw new StartException(EscapedText.of(saved.getDescription() + " is a directory and no file"));
+            throw new StartException(EscapedText.of(saved.getDescription() + " is a directory, not a file"));
         }
         byte[] bytes = saved.getContentAsByteArray();
         ByteArrayInputStream in = new ByteArrayInputStream(bytes);
@@ -48,7 +48,7 @@ final class SettingsFile extends ByteArrayResource {
                 return new SettingsFile(
                         saved, lines.map(SettingsFile::utf8IfValid).collect(Collectors.joining("\n")));
             }
-            throw new StartException(EscapedText.of(saved.getDescription() + " is not UTF-8: save it as such"), e);
+            throw new StartException(EscapedText.of(saved.getDescription() + " is not valid UTF-8: save it as UTF-8"), e);
         }
     }
 

@@ -66,8 +66,8 @@ record StartFailureAnalyzer(@Nullable Environment environment) implements Failur
                 .anyMatch(name -> name.startsWith("org.springframework.boot.web.server.WebServerSslBundle")
                         || name.startsWith("org.springframework.boot.ssl."));
         return isOfTls
-                ? "HTTP cannot speak TLS: " + cause.getMessage()
-                        + ". server.ssl has to name a certificate and its certificate-private-key, a key-store, or a bundle"
+                ? "cannot set up HTTPS: " + cause.getMessage()
+                        + ". server.ssl must specify a certificate and its certificate-private-key, a key-store, or a bundle"
                 : null;
     }
 
@@ -101,7 +101,7 @@ record StartFailureAnalyzer(@Nullable Environment environment) implements Failur
         int management = environment.getProperty("management.server.port", Integer.class, -1);
         String server =
                 management >= 0 && (management == port || management > LAST_PORT) ? "management.server" : "server";
-        return "cannot listen for HTTP on " + environment.getProperty(server + ".address", "every address,") + " port "
+        return "cannot listen for HTTP on " + environment.getProperty(server + ".address", "all addresses,") + " port "
                 + environment.getProperty(server + ".port") + ": "
                 + ListenException.reason(refused, server + ".address", server + ".port");
     }
@@ -144,9 +144,9 @@ record StartFailureAnalyzer(@Nullable Environment environment) implements Failur
                 : String.valueOf(value);
         // The user may have written quotes or a comment that the file format treats as part of the value.
         String hint = TextFileDecoder.isQuoted(text)
-                ? ", without quotes around it"
-                : TextRule.hasComment(text) ? ", without a comment behind it" : "";
-        return key.name() + " = " + EscapedText.of(Secrets.shown(key.name().toString(), text)) + ": not allowed ("
-                + origin(property) + "). Allowed: " + key.allowed() + hint;
+                ? ", without surrounding quotes"
+                : TextRule.hasComment(text) ? ", without a trailing comment" : "";
+        return key.name() + " = " + EscapedText.of(Secrets.shown(key.name().toString(), text)) + ": invalid value ("
+                + origin(property) + "). Expected: " + key.allowed() + hint;
     }
 }

@@ -36,7 +36,7 @@ record StartReport(
         LOG.info(
                 "HTTP{} on {} port {}",
                 purpose == null ? "" : " (" + purpose + ")",
-                event.getApplicationContext().getEnvironment().getProperty(prefix + "server.address", "every address,"),
+                event.getApplicationContext().getEnvironment().getProperty(prefix + "server.address", "all addresses,"),
                 event.getWebServer().getPort());
         if (purpose == null) {
             LOG.info(
@@ -83,7 +83,7 @@ record StartReport(
     private static void reportIgnored(String... arguments) {
         for (String argument : arguments) {
             if (!argument.startsWith("--")) {
-                LOG.warn("{} on the command line has no effect: a setting is written there as --key=value", argument);
+                LOG.warn("{} on the command line has no effect: write settings as --key=value", argument);
             }
         }
     }
@@ -96,15 +96,15 @@ record StartReport(
         if (!authenticatesClients()) {
             LOG.warn(
                     tls.isOn()
-                            ? "listening on {} without asking for certificates: everybody who reaches port {} can take and hold every lock"
-                            : "listening on {} without TLS: everybody who reaches port {} can take and hold every lock",
+                            ? "listening on {} without requiring client certificates: anyone who can reach port {} can take and hold any lock"
+                            : "listening on {} without TLS: anyone who can reach port {} can take and hold any lock",
                     address.getAddress().isAnyLocalAddress()
-                            ? "every address of this host"
+                            ? "all addresses of this host"
                             : address.getAddress().getHostAddress(),
                     address.getPort());
         }
         if (access.rules().isEmpty()) {
-            LOG.warn("without access rules, every client can take and hold every lock (flom.access.rules)");
+            LOG.warn("without access rules, any client can take and hold any lock (flom.access.rules)");
         }
     }
 
@@ -112,18 +112,18 @@ record StartReport(
         List<String> certificateRules = access.read().needingCertificates();
         if (!certificateRules.isEmpty() && !authenticatesClients()) {
             LOG.warn(
-                    "flom.access.rules[{}] with principal= match no client: clients show no certificates here (flom.tls)",
+                    "flom.access.rules[{}] with principal= cannot match any client: this server does not request client certificates (flom.tls)",
                     String.join(", ", certificateRules));
         }
         if (access.dryRun()) {
-            LOG.warn("access rules refuse nothing, and what they would refuse is counted (flom.access.dry-run)");
+            LOG.warn("access rules are not enforced; requests that they would deny are only counted (flom.access.dry-run)");
         }
     }
 
     private void reportLeases() {
         if (leases.minTtl().compareTo(leases.maxTtl()) > 0) {
             LOG.warn(
-                    "no client can open a lease: its shortest time, {} ms (flom.lease.min-ttl), is longer than its longest, {} ms (flom.lease.max-ttl)",
+                    "no client can open a lease: the minimum TTL, {} ms (flom.lease.min-ttl), exceeds the maximum, {} ms (flom.lease.max-ttl)",
                     leases.minTtl().toMillis(),
                     leases.maxTtl().toMillis());
         }
@@ -131,7 +131,7 @@ record StartReport(
 
     private void reportLimits() {
         LOG.info(
-                "limits are sized for a heap of {} MB; the meter flom.limits.allowed lists them",
+                "limits are sized for a heap of {} MB; the metric flom.limits.allowed lists them",
                 limits.heap().maxBytes() >> 20);
         LOG.debug(
                 "{} MB of the heap hold long-lived data ({}); limits: {}",
@@ -142,15 +142,15 @@ record StartReport(
                         .collect(Collectors.joining(", ")));
         if (!limits.fit()) {
             LOG.warn(
-                    "the configured limits allow more than the heap holds: {} MB may be needed, {} MB are there"
-                            + " (give the process more, or set limits to auto)",
+                    "the configured limits exceed the heap: {} MB may be needed, but only {} MB are available"
+                            + " (increase the heap, or set the limits to auto)",
                     limits.neededBytes() >> 20,
                     limits.heap().lastingBytes() >> 20);
         }
         if (!limits.haveDescriptors()) {
             LOG.warn(
-                    "flom.server.max-connections = {}: this process has file descriptors for {} only, more are not let in"
-                            + " (raise ulimit -n, or LimitNOFILE of systemd)",
+                    "flom.server.max-connections = {}: this process has file descriptors for only {} connections and will reject any more"
+                            + " (raise ulimit -n, or systemd's LimitNOFILE)",
                     limits.wantedConnections(),
                     limits.maxConnections());
         }

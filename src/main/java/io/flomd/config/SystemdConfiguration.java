@@ -135,7 +135,7 @@ class SystemdConfiguration {
             if (!isStopping) {
                 isStopping = true;
                 systemd.accept("STOPPING=1\nEXTEND_TIMEOUT_USEC=" + maxShutdownTime.toMillis() * 1000
-                        + "\nSTATUS=ends when the holders of locks have finished, or their time is over");
+                        + "\nSTATUS=stopping when all lock holders have finished, or at the drain timeout");
             }
         }
 
@@ -144,15 +144,15 @@ class SystemdConfiguration {
             ServiceStatus.Discovery discovery = now.discovery();
             String description;
             if (now.draining()) {
-                description = "takes no clients: ends when the holders of locks have finished";
+                description = "not accepting clients: stopping when all lock holders have finished";
             } else if (cluster != null && cluster.unready() != null) {
-                description = "takes no clients: " + EscapedText.of(cluster.unready());
+                description = "not accepting clients: " + EscapedText.of(cluster.unready());
             } else if (!now.listening()) {
-                description = "takes no clients: does not listen";
+                description = "not accepting clients: not listening";
             } else {
-                description = "serves locks on " + now.address() + " port " + now.port();
+                description = "serving locks on " + now.address() + " port " + now.port();
                 if (discovery != null && !discovery.joined()) {
-                    description += ", but has not joined the group " + discovery.group();
+                    description += ", but has not joined multicast group " + discovery.group();
                 }
             }
             return description.length() > MAX_CHARACTERS ? description.substring(0, MAX_CHARACTERS) : description;
@@ -198,7 +198,7 @@ class SystemdConfiguration {
         private void check(Future<?> done) {
             if (!done.isSuccess() && hasFailed.compareAndSet(false, true)) {
                 LOG.warn(
-                        "the status cannot be sent to systemd at NOTIFY_SOCKET={}: {}",
+                        "cannot send the status to systemd at NOTIFY_SOCKET={}: {}",
                         path,
                         String.valueOf(done.cause()));
             }
@@ -213,7 +213,7 @@ class SystemdConfiguration {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.error("the status was not sent to systemd", e);
+                    LOG.error("failed to send the status to systemd", e);
                 }
             };
             thread.scheduleWithFixedDelay(guarded, 0, pause.toMillis(), TimeUnit.MILLISECONDS);

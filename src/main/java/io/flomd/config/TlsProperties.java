@@ -61,15 +61,15 @@ public record TlsProperties(
         if (any && files() == null) {
             throw new StartException("flom.tls: "
                     + (certificate.isEmpty() ? "certificate" : privateKey.isEmpty() ? "private-key" : "ca-certificate")
-                    + " is missing; allowed are all of certificate, private-key and ca-certificate, or none of them");
+                    + " is missing; set all of certificate, private-key and ca-certificate, or none of them");
         }
         if (any && !bundle.isEmpty()) {
             throw new StartException("flom.tls.bundle = " + bundle
-                    + " and the files of flom.tls.certificate, private-key and ca-certificate; allowed is one of both");
+                    + " conflicts with flom.tls.certificate, private-key and ca-certificate; use either the bundle or the files");
         }
         if (checkPeerId && !(isOn() && needsClientCertificate())) {
-            throw new StartException("flom.tls.check-peer-id = true needs certificates of clients; allowed is false,"
-                    + " or TLS with flom.tls.client-auth = need");
+            throw new StartException("flom.tls.check-peer-id = true requires client certificates; set it to false,"
+                    + " or enable TLS with flom.tls.client-auth = need");
         }
     }
 }

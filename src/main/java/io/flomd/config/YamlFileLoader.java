@@ -65,7 +65,7 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
             // The usual cause of such a character is a file in UTF-16 without a byte order mark.
             throw new StartException(
                     EscapedText.of(file.getDescription() + " has the character " + Character.toString(e.getCodePoint())
-                            + " as number " + (e.getPosition() + 1)
+                            + " at position " + (e.getPosition() + 1)
                             + ", which YAML does not allow: save the file as UTF-8 without it"),
                     e);
         }
@@ -80,8 +80,8 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
                 .limit(2 * SEARCH_RADIUS)
                 .anyMatch(character -> character == NO_BREAK_SPACE);
         return EscapedText.of(file.getDescription() + " line " + (mark.getLine() + 1) + ", column "
-                + (mark.getColumn() + 1) + " is no YAML: " + e.getProblem()
-                + (hasNoBreakSpace ? "; there is a no-break space: write an ordinary blank" : ""));
+                + (mark.getColumn() + 1) + " is not valid YAML: " + e.getProblem()
+                + (hasNoBreakSpace ? "; replace the no-break space with an ordinary space" : ""));
     }
 
     private static Map<Location, String> texts(SettingsFile file) {
@@ -105,7 +105,7 @@ final class YamlFileLoader extends YamlPropertySourceLoader {
         if (!values.isEmpty()
                 && values.keySet().stream().allMatch(key -> NO_KEY.matcher(key).matches())) {
             throw new StartException(EscapedText.of(file.getDescription()
-                    + " has text without keys: write each setting as key: value, with a blank behind the colon"));
+                    + " has text without keys: write each setting as key: value, with a space after the colon"));
         }
         values.replaceAll((key, value) ->
                 value instanceof OriginTrackedValue read && read.getOrigin() instanceof TextResourceOrigin origin

@@ -176,7 +176,7 @@ final class HttpAcquisition {
             throw ApiProblem.of(
                     ProblemType.OTHER_REQUEST,
                     "request " + SeveralLocks.clientNumber(last.request())
-                            + " of this lease waits for its turn; take a greater number");
+                            + " of this lease is still waiting; use a higher request number");
         }
         return new LeaseResponses(call.clock()).waiting(last, obstacle, resources.warning());
     }

@@ -26,7 +26,7 @@ public final class LeaseApi {
             return ApiProblem.of(
                     ProblemType.TOO_MANY_POLLS,
                     "flom.lease.max-polls = " + settings.maxPolls()
-                            + ": too many clients wait for a response; the request keeps its position in the queue, try again");
+                            + ": too many clients are waiting for a response; try again, the request keeps its position in the queue");
         });
         LeaseParameters parameters = new LeaseParameters(settings.bounds());
         List<ApiRoute> routes = new ArrayList<>(new LeaseHandlers(engine, clock, parameters).routes());

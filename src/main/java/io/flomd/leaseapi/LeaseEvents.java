@@ -42,7 +42,7 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
         return ApiRoute.get(
                         "/lease/events",
                         "streamLeaseEvents",
-                        "Events of the lease, which is renewed while they are read")
+                        "Stream the lease's events; the lease is renewed while the stream is read")
                 .role(Role.CLIENT)
                 .header(LeaseParameters.SECRET)
                 .problems(

@@ -31,12 +31,12 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                                 ProblemType.TOO_MANY_LEASES,
                                 ProblemType.NOT_READY,
                                 ProblemType.NOT_CONFIRMED)
-                        .answer(HttpStatus.CREATED, "The lease is new", LeaseModel.Lease.class)
-                        .answer(HttpStatus.OK, "The lease existed", LeaseModel.Lease.class)
+                        .answer(HttpStatus.CREATED, "The lease was created", LeaseModel.Lease.class)
+                        .answer(HttpStatus.OK, "The lease already existed", LeaseModel.Lease.class)
                         .answersOnEventLoop(this::open),
                 ofLease(ApiRoute.put(LEASE, "renewLease", "Renew the lease, but do not open it"))
                         .body()
-                        .answer(HttpStatus.OK, "The lease is renewed", LeaseModel.Lease.class)
+                        .answer(HttpStatus.OK, "The lease was renewed", LeaseModel.Lease.class)
                         .answersOnEventLoop(request -> {
                             LeaseCall call = LeaseCall.of(engine, clock, request);
                             return call.ask(LeaseHandle::renew)
@@ -45,7 +45,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                 ofLease(ApiRoute.get(LEASE, "getLease", "Locks and waiting requests of the lease"))
                         .answer(HttpStatus.OK, "Locks and waiting requests", LeaseModel.LeaseContent.class)
                         .answersOnEventLoop(this::content),
-                ofLease(ApiRoute.delete(LEASE, "endLease", "End the lease and release its locks"))
+                ofLease(ApiRoute.delete(LEASE, "endLease", "Close the lease and release its locks"))
                         .body()
                         .answer(HttpStatus.OK, "The lease has ended", LeaseModel.EndedLease.class)
                         .answersOnEventLoop(request -> LeaseCall.of(engine, clock, request)

@@ -32,7 +32,7 @@ record LeaseLockHandlers(
         return List.of(
                 acquiring(
                                 ApiRoute.put(
-                                        LOCK, "acquireLeaseLock", "Acquire a lock, or return it if the lease has it"),
+                                        LOCK, "acquireLeaseLock", "Acquire a lock, or return it if the lease already holds it"),
                                 LeaseParameters.REASON)
                         .body(LeaseParameters.UNDER, LeaseParameters.KIND)
                         .answersOnEventLoop(request -> acquire(
@@ -43,7 +43,7 @@ record LeaseLockHandlers(
                                 ApiRoute.put(
                                         LOCK + "/take-over",
                                         "takeLeaseLockOver",
-                                        "Acquire a lock at once, and revoke it from its holders"),
+                                        "Acquire a lock immediately by revoking it from its holders"),
                                 LeaseParameters.REQUIRED_REASON)
                         .body(LeaseParameters.KIND)
                         .role(Role.OPERATOR)
@@ -51,7 +51,7 @@ record LeaseLockHandlers(
                 ofLease(ApiRoute.delete(LOCK, "releaseLeaseLock", "Release the lock, or stop waiting for it"))
                         .takes(LeaseParameters.NUMBER)
                         .body()
-                        .answer(HttpStatus.OK, "The lease no longer has the lock", LeaseModel.ReturnedLock.class)
+                        .answer(HttpStatus.OK, "The lease no longer holds the lock", LeaseModel.ReturnedLock.class)
                         .answersOnEventLoop(this::release));
     }
 
@@ -70,10 +70,10 @@ record LeaseLockHandlers(
                         ProblemType.REQUEST_OVER,
                         ProblemType.TOO_MANY_LEASES,
                         ProblemType.TOO_MANY_POLLS)
-                .answer(HttpStatus.OK, "The lease has the lock", LeaseModel.LeasedLock.class)
+                .answer(HttpStatus.OK, "The lease holds the lock", LeaseModel.LeasedLock.class)
                 .answer(
                         HttpStatus.ACCEPTED,
-                        "The request waits in the queue: send it again",
+                        "The request is waiting in the queue; send it again",
                         LeaseModel.AwaitedLock.class);
     }
 

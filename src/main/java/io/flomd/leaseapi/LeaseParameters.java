@@ -34,7 +34,7 @@ final class LeaseParameters {
     /** The client's trace context. Invalid values are ignored, as W3C Trace Context requires. */
     static final ApiParameter<String> TRACEPARENT = new ApiParameter<>(
             "traceparent",
-            "The trace of the request, in the form of W3C Trace Context",
+            "The request's trace context, in W3C Trace Context format",
             "any text",
             false,
             ApiParameter.schema("string"),
@@ -42,17 +42,17 @@ final class LeaseParameters {
 
     static final ApiParameter<Long> NUMBER = ApiParameter.number(
             "number",
-            "Number that the client gives to its request; the same number means the same lock",
+            "Request number chosen by the client; the same number refers to the same lock",
             1,
             Long.MAX_VALUE);
     static final ApiParameter<String> NAME =
-            ApiParameter.text("name", "Purpose of the lease, as others see it", SessionInfo.MAX_PROCESS_LENGTH);
+            ApiParameter.text("name", "Purpose of the lease, shown to other clients", SessionInfo.MAX_PROCESS_LENGTH);
     /**
      * The resource names as text. {@link LeaseResources} parses them, because their meaning depends on {@link #KIND}.
      */
     static final ApiParameter<String> RESOURCE = new ApiParameter<>(
                     "resource",
-                    "Name of the resource; with a slash in front, any text is one lock. Several names are locked together",
+                    "Name of the resource; any text with a leading slash names a single lock. Several names are locked together",
                     "a name, such as /backup",
                     true,
                     ApiParameter.schema("string").put("minLength", 1),
@@ -61,15 +61,15 @@ final class LeaseParameters {
 
     static final ApiParameter<ResourceKind> KIND = ApiParameter.choice(
             "kind",
-            "What each resource is: a lock with any text as its name, a semaphore written as TEXT[PERMITS], or a set."
-                    + " By default the form of the name decides",
+            "Type of each resource: a lock with any text as its name, a semaphore written as TEXT[PERMITS], or a set."
+                    + " By default, the form of the name determines the type",
             List.of(ResourceKind.values()));
     /** The parent lock. Error messages do not echo an invalid value, because it may be a mistyped secret. */
     static final ApiParameter<Parent> UNDER = new ApiParameter<>(
                     "under",
                     "Fencing token of a held lock, or secret of its lease, under which the request runs; once for all"
                             + " resources, or once for each",
-                    "a fencing token, or the secret of a lease",
+                    "a fencing token or a lease secret",
                     false,
                     ApiParameter.schema("string"),
                     LeaseParameters::parent)
@@ -77,29 +77,29 @@ final class LeaseParameters {
 
     static final ApiParameter<LockMode> MODE = ApiParameter.choice(
             "mode",
-            "Lock mode, EX by default; a weaker mode for a held number downgrades its lock",
+            "Lock mode, EX by default; repeating a granted request with a weaker mode downgrades its lock",
             List.of(LockMode.values()));
     static final ApiParameter<Long> QUANTITY =
-            ApiParameter.number("quantity", "Units of a pool or elements of a set, 1 by default", 1, Integer.MAX_VALUE);
+            ApiParameter.number("quantity", "Units of a semaphore or elements of a set, 1 by default", 1, Integer.MAX_VALUE);
     static final ApiParameter<Long> PRIORITY = ApiParameter.number(
             "priority", "Waiting requests with a higher priority get the lock first", 0, AcquireOptions.MAX_PRIORITY);
     static final ApiParameter<String> GROUP = ApiParameter.text(
             "group",
-            "Label; the request replaces the waiting requests for the same name with the same label",
+            "Group name; the request replaces waiting requests of the same group for the same resource",
             AcquireOptions.MAX_LABEL_LENGTH);
     static final ApiParameter<String> ELEMENT = ApiParameter.text(
             "element", "The element of the set that the client needs, any by default", AcquireOptions.MAX_LABEL_LENGTH);
     static final ApiParameter<String> REASON =
-            ApiParameter.text("reason", "What the lock is for, as others see it", AcquireOptions.MAX_REASON_LENGTH);
+            ApiParameter.text("reason", "Purpose of the lock, shown to other clients", AcquireOptions.MAX_REASON_LENGTH);
     static final ApiParameter<String> REQUIRED_REASON = REASON.asRequired();
     static final ApiParameter<Duration> LIFESPAN = ApiParameter.time(
             "lifespan",
-            "How long the resource is kept unused, if this request creates it",
+            "How long the resource is retained while unused, if this request creates it",
             Duration.ZERO,
             MAX_LIFESPAN);
     static final ApiParameter<Duration> POLL = ApiParameter.time(
             "poll",
-            "How long this response may take, 25s by default; the request keeps its position in the queue afterwards",
+            "Maximum time until the server responds, 25s by default; the request keeps its position in the queue afterwards",
             Duration.ZERO,
             MAX_POLL);
 
@@ -119,7 +119,7 @@ final class LeaseParameters {
         wait = ApiParameter.time("wait", "Maximum time in the queue, 0 by default", Duration.ZERO, bounds.maxHold());
         hold = ApiParameter.time("hold", "Maximum time for which the lock is held", min, bounds.maxHold());
         keep = ApiParameter.time(
-                "keep", "No other client gets the lock before this time is over", min, bounds.maxHold());
+                "keep", "No other client gets the lock until this time has elapsed", min, bounds.maxHold());
     }
 
     private static Parent parent(String text) {
@@ -138,7 +138,7 @@ final class LeaseParameters {
         String name = "Flom-Lease";
         return ApiParameter.form(
                 name,
-                "The secret of the lease, chosen by its client; everyone who knows it can use the locks",
+                "The lease secret, chosen by the client; anyone who knows it can use the lease's locks",
                 LeaseSecret.ALLOWED,
                 "^" + LeaseSecret.FORM + "$",
                 text -> {

@@ -41,7 +41,7 @@ record LeaseResources(List<ResourceName> names, @Nullable String warning) {
     private static ResourceName ofKind(String text, ResourceKind kind) {
         ResourceName name = kind.nameOf(text);
         if (name == null) {
-            throw ApiProblem.parameter("resource", text, "with kind=" + kind + ", " + kind.allowed());
+            throw ApiProblem.parameter("resource", text, kind.allowed() + " (for kind=" + kind + ")");
         }
         return name;
     }
@@ -67,13 +67,13 @@ record LeaseResources(List<ResourceName> names, @Nullable String warning) {
         }
         return UserInputName.semaphoreInsteadOf(name.text()) == null
                 ? null
-                : "'" + name + "' is one lock, because it begins with a slash; add kind=semaphore for a semaphore,"
-                        + " or kind=lock to confirm one lock";
+                : "'" + name + "' is a single lock, because it begins with a slash; add kind=semaphore for a semaphore,"
+                        + " or kind=lock to confirm a single lock";
     }
 
     private static String describeSet(ResourceName set) {
         int elements = set.body().split("\\.", -1).length;
-        return "'" + set + "' is a set of " + elements + " elements, of which " + elements + " clients hold one each; /"
-                + set + " is one lock; add kind=lock or kind=set to say which you mean";
+        return "'" + set + "' is a set of " + elements + " elements, so " + elements + " clients can hold it at once; /"
+                + set + " is a single lock; add kind=lock or kind=set to say which you mean";
     }
 }

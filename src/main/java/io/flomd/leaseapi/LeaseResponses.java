@@ -31,7 +31,7 @@ record LeaseResponses(EngineClock clock) {
     private static final String WAITING = "waiting";
 
     static ApiProblem notReady() {
-        return ApiProblem.of(ProblemType.NOT_READY, "the server accepts no commands now; try again");
+        return ApiProblem.of(ProblemType.NOT_READY, "the server is not currently accepting requests; try again");
     }
 
     static ApiProblem shuttingDown() {
@@ -133,7 +133,7 @@ record LeaseResponses(EngineClock clock) {
     }
 
     private static String describeOwn(LockView.Holder own) {
-        return "this lease has " + own.name().text() + " in mode " + own.mode() + " itself, by request "
+        return "this lease already holds " + own.name().text() + " in mode " + own.mode() + " through request "
                 + SeveralLocks.clientNumber(own.request());
     }
 
@@ -162,7 +162,7 @@ record LeaseResponses(EngineClock clock) {
             return ApiProblem.because(
                             ProblemType.BUSY,
                             MeterNames.of(Refusal.BUSY),
-                            describeOwn(own) + "; send that number again to see it")
+                            describeOwn(own) + "; repeat that request to get the lock's details")
                     .naming(holder, null);
         } else if (refusal == Refusal.IMPOSSIBLE) {
             return impossible(wanted);
@@ -170,7 +170,7 @@ record LeaseResponses(EngineClock clock) {
             String names =
                     wanted.parts().stream().map(part -> part.resource().text()).collect(Collectors.joining(", "));
             return ApiProblem.parameter(
-                    "resource", names, "a name that the lock table takes: " + MeterNames.of(refusal));
+                    "resource", names, "a name that the lock table accepts: " + MeterNames.of(refusal));
         } else if (refusal == Refusal.REPLACED) {
             return refused(refusal, reason).naming(holder, reason == null ? null : LockTable.successorIn(reason));
         } else if (obstacle != null && holder != null && (refusal == Refusal.BUSY || refusal == Refusal.TIMED_OUT)) {
@@ -192,7 +192,7 @@ record LeaseResponses(EngineClock clock) {
                         "quantity",
                         quantity,
                         part.element() == null
-                                ? "at most as many elements as " + name + " has, with up to 400 characters together"
+                                ? "at most as many elements as " + name + " has, with up to 400 characters in total"
                                 : "1 for a request with an element");
             }
         }
@@ -269,28 +269,28 @@ record LeaseResponses(EngineClock clock) {
         }
         return switch (reply.status()) {
             case NO_LEASE ->
-                ApiProblem.of(ProblemType.NO_SUCH_LEASE, "there is no lease with this secret; name a ttl to open it");
+                ApiProblem.of(ProblemType.NO_SUCH_LEASE, "there is no lease with this secret; specify a ttl to open one");
             case LEASE_OVER ->
                 ApiProblem.of(
                         ProblemType.LEASE_OVER,
-                        "the lease has ended and its locks are lost; a new one needs a new secret");
+                        "the lease has ended and its locks are lost; a new lease needs a new secret");
             case UNKNOWN ->
                 ApiProblem.of(
                         ProblemType.NOT_CONFIRMED,
-                        "this node has lost its cluster and does not know the result: send the same request again, here or to another node");
+                        "this node has lost contact with the cluster and does not know the result: retry the same request on this or another node");
             case OTHER_REQUEST ->
                 ApiProblem.of(
                         ProblemType.OTHER_REQUEST,
                         "request " + SeveralLocks.clientNumber(reply.request()) + " of this lease is for " + name(reply)
-                                + "; take a number that is greater than all before");
+                                + "; use a request number higher than all previous ones");
             default ->
                 ApiProblem.because(
                         ProblemType.REQUEST_OVER,
                         MeterNames.of(reply.status()),
-                        "request " + SeveralLocks.clientNumber(reply.request()) + " is over: its lock was "
+                        "request " + SeveralLocks.clientNumber(reply.request()) + " is no longer active: its lock was "
                                 + describeEnd(reply.status()) + inBrackets(reason)
-                                + (reply.lock() == null ? "" : "; delete the request when its work has ended")
-                                + "; a new one needs a greater number");
+                                + (reply.lock() == null ? "" : "; delete the request when its work has finished")
+                                + "; a new request needs a higher number");
         };
     }
 
@@ -305,10 +305,10 @@ record LeaseResponses(EngineClock clock) {
 
     private static String describeEnd(LeaseStatus status) {
         return switch (status) {
-            case EXPIRED -> "held for its maximum time";
+            case EXPIRED -> "held until its hold time expired";
             case REVOKED -> "revoked by an operator";
-            case PARENT_ENDED -> "under a lock that has ended";
-            case FORGOTTEN -> "requested long ago, or after a greater number";
+            case PARENT_ENDED -> "under a parent lock that is no longer held";
+            case FORGOTTEN -> "requested long ago, or after a higher request number";
             default -> "released";
         };
     }
@@ -330,24 +330,24 @@ record LeaseResponses(EngineClock clock) {
                                 ProblemType.BUSY,
                                 reason,
                                 describeRefusal(refusal) + inBrackets(details)
-                                        + "; a new try needs a greater number, and waits with wait=10m");
+                                        + "; retry with a higher request number, and add wait=10m to wait for the lock");
         };
     }
 
     private static String describeRefusal(Refusal refusal) {
         return switch (refusal) {
-            case TIMED_OUT -> "the request has waited for its maximum time";
+            case TIMED_OUT -> "the request timed out in the queue";
             case REVOKED -> "an operator has removed the request from the queue";
-            case REPLACED -> "a later request of the same group has replaced this one";
-            case DEADLOCK -> "the request was the latest one of a deadlock";
-            case PARENT_ENDED -> "the lock under which the request was to run has ended";
+            case REPLACED -> "a newer request in the same group replaced this one";
+            case DEADLOCK -> "the request was the most recent one in a deadlock";
+            case PARENT_ENDED -> "the request's parent lock is no longer held";
             case TOO_MANY_CHILDREN -> "at most " + LockTable.MAX_CHILDREN + " locks can run under one lock";
-            default -> refusal.limit() == null ? "another client has the lock" : describeLimit(refusal);
+            default -> refusal.limit() == null ? "another client holds the lock" : describeLimit(refusal);
         };
     }
 
     private static String describeLimit(Refusal refusal) {
-        return "there are as many as flom.locking."
-                + Objects.requireNonNull(refusal.limit()).key() + " allows";
+        return "the limit flom.locking."
+                + Objects.requireNonNull(refusal.limit()).key() + " has been reached";
     }
 }

@@ -60,8 +60,8 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
                             "resource",
                             inner,
                             outer.equals(inner)
-                                    ? "resource: '" + inner + "' is there twice; write it once"
-                                    : "resource: '" + outer + "' contains '" + inner + "'; write only '" + outer + "'");
+                                    ? "resource: '" + inner + "' is listed twice; specify it only once"
+                                    : "resource: '" + outer + "' contains '" + inner + "'; specify only '" + outer + "'");
                 }
             }
         }
@@ -84,7 +84,7 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
             if (element != null
                     && !(name.type() == ResourceType.SET
                             && List.of(name.body().split("\\.")).contains(element))) {
-                throw ApiProblem.parameter("element", element, "an element of the set that resource names");
+                throw ApiProblem.parameter("element", element, "an element of the requested set");
             }
         }
     }

@@ -121,7 +121,7 @@ public final class SeveralLocks {
             throw ApiProblem.of(
                     ProblemType.OTHER_REQUEST,
                     "request " + number
-                            + " of this lease is for several locks; take a number that is greater than all before");
+                            + " of this lease is for several locks; use a request number higher than all previous ones");
         }
     }
 

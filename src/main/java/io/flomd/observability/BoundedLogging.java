@@ -74,12 +74,12 @@ public final class BoundedLogging implements AutoCloseable {
         if (outputs.stream().anyMatch(QueuedAppender::hasRoom)) {
             rate.takeDropped()
                     .forEach((kind, count) -> log.warn(
-                            "{} lines were left out, too many in a second (flom.logging.{}): {}", count, RATE, kind));
+                            "{} log lines were dropped: too many per second (flom.logging.{}): {}", count, RATE, kind));
         }
         for (QueuedAppender output : outputs) {
             long count = output.hasRoom() ? output.dropped.getAndSet(0) : 0;
             if (count > 0) {
-                log.warn("{} lines were left out, the output takes no more (flom.logging.{})", count, QUEUE);
+                log.warn("{} log lines were dropped: the output cannot keep up (flom.logging.{})", count, QUEUE);
             }
         }
     }

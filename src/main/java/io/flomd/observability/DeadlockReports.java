@@ -27,15 +27,15 @@ public final class DeadlockReports implements DeadlockDetector.Listener {
     @Override
     public void onEnded(Deadlock deadlock) {
         ended.increment();
-        LOG.warn("a deadlock is ended, its first request refused: {}", deadlock.describe());
+        LOG.warn("broke a deadlock by refusing the first of these requests: {}", deadlock.describe());
         events.accept(EVENT, "ended: " + deadlock.describe());
     }
 
     @Override
     public void onReported(Deadlock deadlock) {
         reported.increment();
-        String what = deadlock.isCertain() ? "a deadlock" : "there may be a deadlock, but not all tasks are known";
-        LOG.warn("{}, for an operator to end: {}", what, deadlock.describe());
+        String what = deadlock.isCertain() ? "deadlock detected" : "possible deadlock (not all tasks are known)";
+        LOG.warn("{}, left for an operator to resolve: {}", what, deadlock.describe());
         events.accept(EVENT, (deadlock.isCertain() ? "not ended: " : "possible: ") + deadlock.describe());
     }
 

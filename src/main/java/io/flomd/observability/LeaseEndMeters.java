@@ -89,7 +89,7 @@ public final class LeaseEndMeters implements EngineObserver {
             if (client != null && lastFreed != null) {
                 ClientLog.about(LOG.atWarn(), client, ended.session())
                         .log(
-                                "{} has vanished, its lease is over and its locks are free: {}{}",
+                                "{} has vanished; its lease expired and its locks were released: {}{}",
                                 ClientLog.name(client),
                                 lastFreed.text(),
                                 freed == 1 ? "" : " and " + (freed - 1) + " more");

@@ -135,7 +135,7 @@ public enum LockMeters implements MeterDocumentation {
             "seconds",
             "Time until this node disconnects its clients, unless its node lease is renewed"),
     CLUSTER_OPEN_NODES("flom.cluster.nodes.open", GAUGE, "Nodes that are currently allowed to serve clients"),
-    CLUSTER_LEVEL("flom.cluster.level", GAUGE, "table level at which the cluster runs"),
+    CLUSTER_LEVEL("flom.cluster.level", GAUGE, "Table level at which the cluster runs"),
     CLUSTER_TABLES(
             "flom.cluster.tables",
             GAUGE,

@@ -186,7 +186,7 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
                 failed = true;
                 traces.clear();
                 failures.increment();
-                LOG.error("tracing failed and is off; clients are still served", e);
+                LOG.error("tracing failed and has been disabled; clients are still served", e);
             }
         });
     }
@@ -200,7 +200,7 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         thread.shutdown();
         try {
             if (!thread.awaitTermination(CLOSE_LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("the last traces are lost: their handlers took more than {} ms", CLOSE_LIMIT_MILLIS);
+                LOG.warn("the last traces were dropped: their handlers took more than {} ms", CLOSE_LIMIT_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

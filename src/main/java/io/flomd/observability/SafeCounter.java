@@ -37,7 +37,7 @@ public final class SafeCounter {
             update.accept(amount);
         } catch (RuntimeException e) {
             failed = true;
-            LOG.error("meter {} failed and is not updated any more", meter.getId(), e);
+            LOG.error("meter {} failed and is no longer updated", meter.getId(), e);
             failures.increment();
         }
     }

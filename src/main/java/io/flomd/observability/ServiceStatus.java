@@ -16,7 +16,7 @@ public record ServiceStatus(
     /** The service's certificate: the name of its subject, which may be null, and its expiry time. */
     public record Tls(@Nullable String certificate, Instant expiry) {
         public String owner() {
-            return certificate == null ? "an owner without a name" : certificate;
+            return certificate == null ? "an unnamed owner" : certificate;
         }
     }
 

@@ -94,7 +94,7 @@ public final class TableScanGauges {
             } catch (RuntimeException | OutOfMemoryError e) {
                 // The system may be out of threads right now. The next read of a gauge tries again.
                 scanning.set(false);
-                LOG.warn("the scan of the table could not start: {}", e.toString());
+                LOG.warn("the lock table scan could not start: {}", e.toString());
             }
         }
     }
@@ -104,7 +104,7 @@ public final class TableScanGauges {
         try {
             scan();
         } catch (RuntimeException e) {
-            LOG.error("the scan of the table failed; clients are still served", e);
+            LOG.error("the lock table scan failed; clients are still served", e);
         } finally {
             long end = nanoTime.getAsLong();
             validUntilNanos = end + Math.max(MIN_SCAN_INTERVAL.toNanos(), (end - begin) * PAUSE_FACTOR);

@@ -65,7 +65,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         ctx.channel().closeFuture().addListener(closed -> entered.leave());
         Rejection ofSource = entered.rejection;
         if (ofSource != null) {
-            reject(ctx, info, ofSource, "too many connections come from there (flom.server.max-*-per-source)");
+            reject(ctx, info, ofSource, "too many connections from this source (flom.server.max-*-per-source)");
             return;
         }
         if (open > server.settings.maxConnections()) {
@@ -73,7 +73,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
                     ctx,
                     info,
                     Rejection.TOO_MANY_CONNECTIONS,
-                    server.settings.maxConnections() + " connections are open (flom.server.max-connections)");
+                    server.settings.maxConnections() + " connections are already open (flom.server.max-connections)");
             return;
         }
         ServerSettings.Tls tls = server.settings.tls();
@@ -108,7 +108,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
                     ctx,
                     info,
                     Rejection.TLS_HANDSHAKE_TIMEOUT,
-                    "its TLS handshake takes longer than allowed (flom.server.first-message-timeout)");
+                    "the TLS handshake timed out (flom.server.first-message-timeout)");
         }
     }
 
@@ -131,7 +131,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
                 if (handshake.cause() instanceof NotSslRecordException) {
                     sendAlert(ctx);
                 }
-                reject(ctx, info, Rejection.TLS_HANDSHAKE, "its TLS handshake failed: " + reason(handshake.cause()));
+                reject(ctx, info, Rejection.TLS_HANDSHAKE, "the TLS handshake failed: " + reason(handshake.cause()));
             }
         }
         if (event instanceof ChannelInputShutdownEvent) {
@@ -154,7 +154,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
 
     private void admit(ChannelHandlerContext ctx, SessionInfo anonymous, ClientIdentity identity, LockAnswers answers) {
         SessionInfo info = anonymous.withPrincipal(identity.principal());
-        SourceLimits.Permit entered = Objects.requireNonNull(permit, "the connection has not come");
+        SourceLimits.Permit entered = Objects.requireNonNull(permit, "the connection has not been admitted");
         if (server.isDraining()) {
             Runnable reject = () -> reject(ctx, info, Rejection.DRAINING, "the server is shutting down");
             ctx.pipeline()
@@ -166,7 +166,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         EffectInbox inbox = new EffectInbox(loop, loop::inEventLoop, connection::onEffects);
         LockSession session = server.conversations.engine().open(info, inbox);
         if (session == null) {
-            reject(ctx, info, Rejection.NOT_READY, "the lock table is not ready to serve");
+            reject(ctx, info, Rejection.NOT_READY, "the lock table is not ready");
             return;
         }
         server.sessions.add(session.id());
@@ -189,7 +189,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         if (!isRejected) {
             isRejected = true;
             server.conversations.listener().onRejected(rejection);
-            ClientLog.about(LOG.atWarn(), info, null).log("{} is turned away: {}", info.peerAddress(), why);
+            ClientLog.about(LOG.atWarn(), info, null).log("rejected connection from {}: {}", info.peerAddress(), why);
             ctx.channel().close();
         }
     }
@@ -219,7 +219,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
 
     private static String reason(Throwable cause) {
         if (cause instanceof NotSslRecordException) {
-            return "what it sends is not TLS";
+            return "the client is not using TLS";
         }
         return cause instanceof ClosedChannelException
                 ? "the client closed the connection"

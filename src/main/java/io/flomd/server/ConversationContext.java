@@ -46,11 +46,11 @@ record ConversationContext(
         listener.onShutdownMessage(allowed);
         ClientLog.about(LOG.atWarn(), client, null)
                 .log(
-                        "{} (peer id {}) asks the server to shut down {}: {}",
+                        "{} (peer ID {}) requested that the server shut down {}: {}",
                         client.peerAddress(),
                         message.peerId(),
-                        message.immediate() ? "at once" : "when it is idle",
-                        allowed ? "granted" : "ignored, it has no permission (flom.access, flom.server.shutdown-from)");
+                        message.immediate() ? "immediately" : "when it is idle",
+                        allowed ? "granted" : "ignored, permission denied (flom.access, flom.server.shutdown-from)");
         if (allowed) {
             shutdown.accept(message.immediate());
         }

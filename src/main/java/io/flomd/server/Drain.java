@@ -135,7 +135,7 @@ public final class Drain implements SmartLifecycle {
         }
         begun = true;
         beginNanos = System.nanoTime();
-        LOG.info("{}. New clients are rejected, waiting ones are refused, and holders may finish", reason);
+        LOG.info("{}. Rejecting new clients and waiting requests; current holders may finish", reason);
         server.drain().thenRun(() -> {
             answered.complete(null);
             server.finished().thenRun(() -> finished.complete(null));
@@ -156,7 +156,7 @@ public final class Drain implements SmartLifecycle {
         if (isImmediate || clientsDisconnected || !server.isRunning()) {
             return;
         }
-        beginOnce(SHUTTING_DOWN + "it is stopped");
+        beginOnce(SHUTTING_DOWN + "it was told to stop");
         long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
         await(answered, ANSWER_MILLIS);
         await(finished, Math.max(0, timeout.toMillis() - spentMillis));

@@ -196,14 +196,14 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         if (conversation().isLive() && countLoss(Loss.NOT_READING)) {
             warn(
-                    "{} reads nothing, its connection is closed and its locks are free: it has had no room for answers for {} s");
+                    "{} has stopped reading; closing its connection and releasing its locks: its receive buffer has been full for {} s");
         }
         channel.close();
     }
 
     private void onVanished() {
         if (conversation().isLive() && countLoss(Loss.VANISHED)) {
-            warn("{} has vanished, its connection is closed and its locks are free: no sign of it for {} s");
+            warn("{} has vanished; closing its connection and releasing its locks: no response for {} s");
         }
         channel.close();
     }
@@ -332,6 +332,6 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private Conversation conversation() {
-        return Objects.requireNonNull(conversation, "the connection has not begun");
+        return Objects.requireNonNull(conversation, "the connection has not started");
     }
 }

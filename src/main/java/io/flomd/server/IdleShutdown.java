@@ -54,7 +54,7 @@ public final class IdleShutdown implements AutoCloseable {
                 shutdown.run();
             }
         } catch (RuntimeException | Error e) {
-            fatalErrors.onFatalError("the end of an idle server", e);
+            fatalErrors.onFatalError("the idle shutdown", e);
         }
     }
 

@@ -30,19 +30,19 @@ public final class ListenException extends RuntimeException {
         }
         String text = String.valueOf(root.getMessage());
         if (root instanceof UnknownHostException) {
-            return "the address is not known; set " + addressKey + " to an address of this host";
+            return "unknown address; set " + addressKey + " to an address of this host";
         }
         if (isError(text, 98, "in use")) {
             return "the port is in use; stop the other server or set " + portKey;
         }
         if (isError(text, 13, "permission denied")) {
-            return "no permission; set " + portKey + " to 1024 or more";
+            return "permission denied; set " + portKey + " to 1024 or higher";
         }
         if (isError(text, 99, "assign requested address")) {
-            return "this host has no such address; set " + addressKey + " to one that it has";
+            return "this host has no such address; set " + addressKey + " to one of its addresses";
         }
         if (text.contains("port out of range")) {
-            return "there is no such port; set " + portKey + " to one from 0 to 65535";
+            return "invalid port; set " + portKey + " to a number from 0 to 65535";
         }
         return text;
     }

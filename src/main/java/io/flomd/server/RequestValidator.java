@@ -29,15 +29,15 @@ record RequestValidator(LeaseBounds bounds) {
         String secret = attributes.secret();
         Long ttl = attributes.ttlMillis();
         if (secret != null && !LeaseSecret.isValid(secret)) {
-            return "the secret of the lease has " + secret.length() + " characters, allowed are " + LeaseSecret.ALLOWED;
+            return "the lease secret has " + secret.length() + " characters; expected " + LeaseSecret.ALLOWED;
         } else if (attributes.request() == 0 && name != null) {
-            return "a lock of a lease needs a number: request, 1 or more";
+            return "a lock request with a lease requires a request number of 1 or more";
         }
         long min = bounds.minTtl().toMillis();
         long max = bounds.maxTtl().toMillis();
         return ttl == null || ttl == 0 || (ttl >= min && ttl <= max)
                 ? null
-                : error("ttl", ttl, "0, and " + min + " to " + max + " ms (flom.lease.min-ttl, max-ttl)");
+                : error("ttl", ttl, "0, or " + min + " to " + max + " ms (flom.lease.min-ttl, max-ttl)");
     }
 
     static @Nullable String checkNumber(long request) {
@@ -52,7 +52,7 @@ record RequestValidator(LeaseBounds bounds) {
         }
         List<AcquireRequest> locks = read(request, name).locks();
         if (locks.stream().anyMatch(lock -> lock.mayWait() && !lock.mayCreate())) {
-            return "wait=1 with create=0 is not allowed: a lease does not wait until others create a resource";
+            return "wait=1 with create=0 is not allowed: a lease cannot wait for another client to create a resource";
         }
         String timeError = checkDuration("limit", attributes.limitMillis());
         if (timeError == null) {
@@ -79,8 +79,8 @@ record RequestValidator(LeaseBounds bounds) {
 
     static String error(String attribute, long value, String allowed) {
         return attribute
-                + (value == LeaseRequestAttributes.NO_NUMBER ? " is no number" : "=" + value + " is not allowed")
-                + ", allowed is " + allowed;
+                + (value == LeaseRequestAttributes.NO_NUMBER ? " is not a number" : "=" + value + " is not allowed")
+                + "; expected " + allowed;
     }
 
     /** Checks the attributes that every lock request has, with or without a lease. */
@@ -96,7 +96,7 @@ record RequestValidator(LeaseBounds bounds) {
         } else if (options.priority() < 0 || options.priority() > AcquireOptions.MAX_PRIORITY) {
             return error("priority", options.priority(), "0 to " + AcquireOptions.MAX_PRIORITY);
         } else if (options.element() != null && name.type() != ResourceType.SET) {
-            return "element is for sets only, as a.b.c";
+            return "element applies only to sets, such as a.b.c";
         }
         if (options.waitedMillis() < 0 || options.waitedMillis() > Integer.MAX_VALUE) {
             return error("waited", options.waitedMillis(), "0 to " + Integer.MAX_VALUE + " ms");
@@ -129,11 +129,11 @@ record RequestValidator(LeaseBounds bounds) {
         boolean isOptional = under != null && under.startsWith("?");
         Parent parent = under == null ? null : LeaseSecret.parentOf(under.substring(isOptional ? 1 : 0), isOptional);
         if (name == null) {
-            throw new IllegalArgumentException("no resource can have the name of one of the parts");
+            throw new IllegalArgumentException("one of the resource names is invalid");
         } else if (part.element() != null && name.type() != ResourceType.SET) {
-            throw new IllegalArgumentException("element is for sets only, as a.b.c");
+            throw new IllegalArgumentException("element applies only to sets, such as a.b.c");
         } else if (under != null && parent == null) {
-            throw new IllegalArgumentException("under is neither a fencing token nor the secret of a lease");
+            throw new IllegalArgumentException("under is neither a fencing token nor a lease secret");
         }
         return new RequestPart(
                 name,
@@ -148,7 +148,7 @@ record RequestValidator(LeaseBounds bounds) {
     private static @Nullable String checkLabel(String attribute, @Nullable String label) {
         return label == null || (!label.isEmpty() && label.length() <= AcquireOptions.MAX_LABEL_LENGTH)
                 ? null
-                : attribute + " has " + label.length() + " characters, allowed are 1 to "
+                : attribute + " has " + label.length() + " characters; expected 1 to "
                         + AcquireOptions.MAX_LABEL_LENGTH;
     }
 

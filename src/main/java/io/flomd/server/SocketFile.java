@@ -130,7 +130,7 @@ final class SocketFile {
         Object mode = Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
         if ((((Integer) mode) & TYPE_MASK) != SOCKET) {
             throw new ListenException(
-                    "cannot listen on socket " + path + ": there is a file that is no socket; remove it or set"
+                    "cannot listen on socket " + path + ": the file exists and is not a socket; remove it or set"
                             + " flom.daemon.socket-name",
                     new IOException("not a socket"));
         }
@@ -148,7 +148,7 @@ final class SocketFile {
             Files.createLink(path, aside);
             throw inUse();
         }
-        LOG.info("replacing the socket {} that a server left behind", path);
+        LOG.info("replacing stale socket {}", path);
     }
 
     /**
@@ -167,7 +167,7 @@ final class SocketFile {
                 return false;
             }
             throw new ListenException(
-                    "cannot listen on socket " + path + ": it cannot be told whether another server listens there (" + e
+                    "cannot listen on socket " + path + ": cannot determine whether another server is listening on it (" + e
                             + ")",
                     e);
         }
@@ -175,7 +175,7 @@ final class SocketFile {
 
     private ListenException inUse() {
         return new ListenException(
-                "cannot listen on socket " + path + ": another server listens there", new IOException("in use"));
+                "cannot listen on socket " + path + ": another server is listening on it", new IOException("in use"));
     }
 
     private static @Nullable Object key(Path file) throws IOException {

@@ -33,7 +33,7 @@ final class UnixSocketListener {
         if (transport == SocketTransport.NIO) {
             throw new ListenException(
                     "cannot listen on socket " + path
-                            + ": that needs Linux with epoll; leave flom.daemon.socket-name empty",
+                            + ": Unix domain sockets require Linux with epoll; leave flom.daemon.socket-name empty",
                     new UnsupportedOperationException("no epoll"));
         }
         try {

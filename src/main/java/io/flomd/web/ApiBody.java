@@ -28,7 +28,7 @@ final class ApiBody {
     static final int MAX_BYTES = 16_384;
 
     private static final String BODY = "body";
-    private static final String ALLOWED = "name=value&name=value, or an object of JSON";
+    private static final String ALLOWED = "name=value&name=value, or a JSON object";
     private static final Pattern TYPE = Pattern.compile(
             "application/(x-www-form-urlencoded|json)\\s*(;\\s*charset=\"?utf-8\"?\\s*)?", Pattern.CASE_INSENSITIVE);
     /**
@@ -47,7 +47,7 @@ final class ApiBody {
                 .onErrorMap(failure -> failure instanceof DataBufferLimitException
                         ? ApiProblem.parameter(
                                 BODY, "more than " + MAX_BYTES + " bytes", "at most " + MAX_BYTES + " bytes")
-                        : ApiProblem.parameter(BODY, "cut off", "as many bytes as its length says"))
+                        : ApiProblem.parameter(BODY, "truncated", "as many bytes as the request declares"))
                 .defaultIfEmpty(new byte[0])
                 .map(bytes -> parameters(request.getHeaders(), bytes, route));
     }
@@ -96,7 +96,7 @@ final class ApiBody {
         try {
             return text(name, URLDecoder.decode(field, StandardCharsets.ISO_8859_1));
         } catch (IllegalArgumentException badEscape) {
-            throw ApiProblem.parameter(name, excerpt(field), "% only before two hexadecimal digits");
+            throw ApiProblem.parameter(name, excerpt(field), "two hexadecimal digits after each %");
         }
     }
 
@@ -108,7 +108,7 @@ final class ApiBody {
                     .decode(ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1)))
                     .toString();
         } catch (CharacterCodingException other) {
-            throw ApiProblem.parameter(name, excerpt(bytes), "text in UTF-8");
+            throw ApiProblem.parameter(name, excerpt(bytes), "UTF-8 text");
         }
     }
 
@@ -142,10 +142,10 @@ final class ApiBody {
                 value = parser.nextToken();
             }
             if (value != JsonToken.END_ARRAY) {
-                throw ApiProblem.parameter(name, value.asString() + "…", "a list of texts");
+                throw ApiProblem.parameter(name, value.asString() + "…", "a list of strings");
             }
         } else if (value.isStructStart()) {
-            throw ApiProblem.parameter(name, value.asString() + "…", "a text, a number, true or false");
+            throw ApiProblem.parameter(name, value.asString() + "…", "a string, a number, true or false");
         } else if (value != JsonToken.VALUE_NULL) {
             values.add(name, parser.getString());
         }

@@ -106,8 +106,11 @@ public final class ApiProblem extends RuntimeException {
         return new ApiProblem(type, detail, null, null, null, reason);
     }
 
-    public static final String HOW_TO_GET_A_TOKEN =
-            "flom --console, run on the host of the service or in its container, prints a link to the console with one";
+    /** Explains how programs and console users provide a token with the given role. */
+    public static String tokenHint(String role) {
+        return "send the value of flom.admin." + role + "-token as 'Authorization: Bearer TOKEN', or, to use the"
+                + " console, run flom --console on the server's host or in its container";
+    }
 
     /**
      * Returns the problem for a caller that lacks a role: 403 if the caller is authenticated ({@code known}), and 401
@@ -115,8 +118,8 @@ public final class ApiProblem extends RuntimeException {
      */
     public static ApiProblem needs(String role, boolean known) {
         return known
-                ? of(ProblemType.ROLE, "this needs the role " + role)
-                : of(ProblemType.NO_TOKEN, "this needs a token of the role " + role + ": " + HOW_TO_GET_A_TOKEN);
+                ? of(ProblemType.ROLE, "this request requires the " + role + " role")
+                : of(ProblemType.NO_TOKEN, "this request requires a token with the " + role + " role: " + tokenHint(role));
     }
 
     /**
@@ -124,7 +127,7 @@ public final class ApiProblem extends RuntimeException {
      */
     public static ApiProblem parameter(String name, @Nullable String value, String allowed) {
         String detail =
-                name + (value == null ? " is missing" : " = " + value + " is not possible") + ". Allowed: " + allowed;
+                name + (value == null ? " is missing" : " = " + value + " is invalid") + "; expected " + allowed;
         return new ApiProblem(ProblemType.BAD_PARAMETER, detail, name, value, allowed, null);
     }
 

@@ -157,7 +157,7 @@ public final class ApiRoute {
 
     public <T> ApiRoute answersLater(Class<T> type, Function<ApiRequest, Mono<T>> answer) {
         handler = request -> answer.apply(request).map(body -> new Reply(HttpStatus.OK, body));
-        return answer(HttpStatus.OK, "The answer", type);
+        return answer(HttpStatus.OK, "Success", type);
     }
 
     /**
@@ -168,7 +168,7 @@ public final class ApiRoute {
     public ApiRoute streams(Class<?> event, Function<ApiRequest, Flux<String>> events) {
         isStream = true;
         handler = request -> Mono.fromSupplier(() -> new Reply(HttpStatus.OK, events.apply(request)));
-        return answer(HttpStatus.OK, "The answer", event);
+        return answer(HttpStatus.OK, "Success", event);
     }
 
     /** Sets a handler that runs on the event loop. */
@@ -204,7 +204,7 @@ public final class ApiRoute {
 
     String allowedParameters(Location location) {
         return parameters(location).isEmpty()
-                ? "no parameter"
+                ? "no parameters"
                 : parameters(location).stream().map(ApiParameter::name).collect(Collectors.joining(", "));
     }
 }

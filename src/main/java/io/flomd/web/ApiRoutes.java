@@ -67,7 +67,7 @@ public final class ApiRoutes {
         this.whyNoChanges = whyNoChanges;
         this.listener = listener;
         this.worker = worker;
-        table.add(ApiRoute.get("/openapi.json", "getDescription", "This description")
+        table.add(ApiRoute.get("/openapi.json", "getDescription", "This OpenAPI description")
                 .blocking()
                 .answers(Object.class, request -> OpenApi.of(table, BASE, version)));
     }
@@ -96,7 +96,7 @@ public final class ApiRoutes {
                         RequestPredicates.path(BASE + "/**"),
                         request -> problem(ApiProblem.of(
                                 ProblemType.NO_SUCH_ROUTE,
-                                "nothing is here; " + BASE + "/openapi.json says what there is")))
+                                "no such endpoint; see " + BASE + "/openapi.json")))
                 .build();
     }
 
@@ -181,13 +181,13 @@ public final class ApiRoutes {
         }
         request.exchange().getResponse().getHeaders().setAllow(allowed);
         return problem(
-                ApiProblem.of(ProblemType.METHOD, request.method() + " is not possible here. Allowed: " + allowed));
+                ApiProblem.of(ProblemType.METHOD, request.method() + " is not supported here; use " + allowed));
     }
 
     private static Mono<ServerResponse> problem(Throwable failure) {
         if (!(failure instanceof ApiProblem problem)) {
-            LOG.error("a request to the API failed", failure);
-            return problem(ApiProblem.of(ProblemType.FAULT, "an internal error, which the server has logged"));
+            LOG.error("an API request failed", failure);
+            return problem(ApiProblem.of(ProblemType.FAULT, "internal error; see the server's log"));
         }
         return ServerResponse.status(problem.status())
                 .build((exchange, context) -> problem.answer(exchange.getResponse()));

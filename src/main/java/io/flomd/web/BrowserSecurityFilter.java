@@ -71,7 +71,7 @@ public final class BrowserSecurityFilter implements WebFilter {
                 return PlainTextError.write(
                         exchange.getResponse(),
                         HttpStatus.MISDIRECTED_REQUEST,
-                        "Host = " + EscapedText.of(host) + ": not answered. Allowed: IP addresses, "
+                        "Host = " + EscapedText.of(host) + ": unknown host name. This server accepts IP addresses, "
                                 + String.join(", ", names) + " (flom.http.allowed-hosts)");
             }
         }
@@ -79,7 +79,7 @@ public final class BrowserSecurityFilter implements WebFilter {
             listener.accept(HttpEvent.CROSS_SITE);
             return ApiProblem.of(
                             ProblemType.CROSS_SITE,
-                            "a page of another site has sent this; programs leave out Origin and Sec-Fetch-Site, or send a token")
+                            "cross-site request refused; programs must omit Origin and Sec-Fetch-Site, or send a token")
                     .answer(exchange.getResponse());
         }
         return chain.filter(exchange);

@@ -316,7 +316,7 @@ public final class HttpConnectionLimiter {
 
         private FullHttpResponse refusal() {
             byte[] text = ("flom.http.max-http-connections = " + max
-                            + ": too many requests are being answered; try again\n")
+                            + ": too many requests are in progress; try again\n")
                     .getBytes(StandardCharsets.US_ASCII);
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.SERVICE_UNAVAILABLE, Unpooled.wrappedBuffer(text));

@@ -31,7 +31,7 @@ public final class MalformedRequestFilter implements WebFilter {
             return PlainTextError.write(
                     exchange.getResponse(),
                     HttpStatus.NOT_ACCEPTABLE,
-                    "Accept: not understood. Allowed: at most " + MAX_TYPES + " media types as text/plain;q=0.5");
+                    "Accept: invalid header; expected at most " + MAX_TYPES + " media types such as text/plain;q=0.5");
         }
         Mono<Void> answer = chain.filter(exchange);
         return belowHealth.matches(exchange.getRequest().getPath().pathWithinApplication())

@@ -58,7 +58,7 @@ public final class OpenApi {
     private void describe(ApiRoute route, ObjectNode operation) {
         operation.put("operationId", route.id).put("summary", route.summary);
         if (route.role != Role.NONE) {
-            operation.put("description", "For the role " + route.role.word());
+            operation.put("description", "Requires the " + route.role.word() + " role");
             operation.putArray("security").addObject().putArray("token").add(route.role.word());
         }
         describeParameters(route, operation.putArray("parameters"));
@@ -106,7 +106,7 @@ public final class OpenApi {
                     .putObject(type.word())
                     .put("$ref", "#/components/examples/" + type.word());
         }
-        content(responses.putObject("default"), "A problem", MediaType.APPLICATION_PROBLEM_JSON, ApiProblem.Body.class);
+        content(responses.putObject("default"), "An error", MediaType.APPLICATION_PROBLEM_JSON, ApiProblem.Body.class);
     }
 
     private ObjectNode content(ObjectNode response, String description, MediaType type, Class<?> body) {

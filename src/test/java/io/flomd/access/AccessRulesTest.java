@@ -200,35 +200,35 @@ class AccessRulesTest {
                     allow lock                    ; has 'lock'                  ; what=, from=, principal=, resource=, types= and modes=
                     allow who=me                  ; has 'who=me'                ; what=, from=, principal=, resource=, types= and modes=
                     allow =                       ; has '='                     ; what=, from=, principal=, resource=, types= and modes=
-                    deny from=localhost           ; has 'from=localhost'        ; unix, IP addresses and networks
-                    deny from=192.0.2.0/33        ; has 'from=192.0.2.0/33'     ; unix, IP addresses and networks
-                    deny from=fe80::1%eth0        ; has 'from=fe80::1%eth0'     ; unix, IP addresses and networks
+                    deny from=localhost           ; has 'from=localhost'        ; unix, IP addresses or networks
+                    deny from=192.0.2.0/33        ; has 'from=192.0.2.0/33'     ; unix, IP addresses or networks
+                    deny from=fe80::1%eth0        ; has 'from=fe80::1%eth0'     ; unix, IP addresses or networks
                     deny resource=                ; has 'resource='             ; patterns of 1 to 255 bytes
                     deny principal=a||b           ; has 'principal=a||b'        ; patterns of 1 to 255 bytes
-                    deny resource=/a,/b           ; names nothing               ; separated by |
-                    deny resource=/jobs/*,        ; names nothing               ; separated by |
-                    deny resource="/secret/*"     ; names nothing               ; without quotes
-                    deny resource=/prod/          ; names nothing               ; without a slash at the end
-                    deny resource=/a//b           ; names nothing               ; paths as /a/b
-                    deny resource=red,green       ; names nothing               ; with a slash in front any text
-                    deny resource=my-job          ; names nothing               ; with a slash in front any text
-                    deny resource=prod/*          ; names nothing               ; with a slash in front any text
-                    deny resource=_x*             ; names nothing               ; with a slash in front any text
-                    deny principal="web1"         ; names nothing               ; without quotes
-                    deny principal=web1,web2      ; names nothing               ; separated by |
-                    deny principal=CN=web1        ; names nothing               ; without CN=
+                    deny resource=/a,/b           ; can never match             ; separated by |
+                    deny resource=/jobs/*,        ; can never match             ; separated by |
+                    deny resource="/secret/*"     ; can never match             ; without quotes
+                    deny resource=/prod/          ; can never match             ; without a trailing slash
+                    deny resource=/a//b           ; can never match             ; a path such as /a/b
+                    deny resource=red,green       ; can never match             ; any text with a leading slash
+                    deny resource=my-job          ; can never match             ; any text with a leading slash
+                    deny resource=prod/*          ; can never match             ; any text with a leading slash
+                    deny resource=_x*             ; can never match             ; any text with a leading slash
+                    deny principal="web1"         ; can never match             ; without quotes
+                    deny principal=web1,web2      ; can never match             ; separated by |
+                    deny principal=CN=web1        ; can never match             ; without a CN=
                     deny types=tree               ; has 'types=tree'            ; simple, numeric, set, hierarchical
                     deny modes=X                  ; has 'modes=X'               ; NL, CR, CW, PR, PW, EX
                     deny from=unix from=::1       ; has from twice              ; each condition once
-                    deny what=shutdown modes=EX   ; done to no resource         ; what=lock, wait, create, priority, replace
-                    deny what=discover|lock resource=a ; done to no resource    ; what=lock, wait, create, priority, replace
+                    deny what=shutdown modes=EX   ; that has no resource        ; what=lock, wait, create, priority, replace
+                    deny what=discover|lock resource=a ; that has no resource   ; what=lock, wait, create, priority, replace
                     """)
     void reportsPositionAndAllowedValuesWhenRuleIsInvalid(String text, String what, String allowed) {
         assertThatThrownBy(() -> AccessRules.of(List.of("allow", text)))
                 .isInstanceOf(AccessRuleException.class)
                 .hasMessageStartingWith("rules[1] = " + text + ": ")
                 .hasMessageContaining(what)
-                .hasMessageMatching(".*Allowed: .*")
+                .hasMessageMatching(".*Expected: .*")
                 .hasMessageContaining(allowed);
     }
 
@@ -238,7 +238,7 @@ class AccessRulesTest {
                         .denying())
                 .hasSize(100);
         assertThatThrownBy(() -> AccessRules.of(Collections.nCopies(AccessRules.MAX_RULES + 1, "deny")))
-                .hasMessage("101 rules. Allowed: at most 100");
+                .hasMessage("101 rules; the maximum is 100");
     }
 
     private static String rule(Random random) {

@@ -63,7 +63,7 @@ class LeaseListingTest {
                 .toIterable()
                 .first()
                 .asString()
-                .startsWith("This node is cut off from its cluster. These are the locks of 15 s ago.\nRESOURCE ");
+                .startsWith("This node is cut off from its cluster. These are the locks as of 15 s ago.\nRESOURCE ");
         assertThat(JsonMapper.shared()
                         .readTree(ListingFormat.JSON
                                 .listing(List.of(report).iterator())

@@ -72,8 +72,8 @@ class AccessRulesConfigurationTest {
                 .isNotNull();
         assertThat(output)
                 .contains(
-                        "flom.access.rules[1] = allow from=host\\u001b[2J: has 'from=host\\u001b[2J'. Allowed: unix, IP"
-                                + " addresses and networks as 192.0.2.0/24, separated by |")
+                        "flom.access.rules[1] = allow from=host\\u001b[2J: has 'from=host\\u001b[2J'. Expected: unix, IP"
+                                + " addresses or networks such as 192.0.2.0/24, separated by |")
                 .doesNotContain("\tat ", "\u001b");
     }
 
@@ -87,7 +87,7 @@ class AccessRulesConfigurationTest {
                 "--flom.access.rules[2]=allow what=shutdown principal=ops")) {
             StartTest.awaitLog(context);
             assertThat(output)
-                    .contains("flom.access.rules[0, 2] with principal= match no client: clients show no certificates");
+                    .contains("flom.access.rules[0, 2] with principal= cannot match any client: this server does not request client certificates");
         }
     }
 

@@ -105,9 +105,9 @@ class BadConfigurationTest {
     void reportsInvalidValueWithTheAllowedValues(String key, String value, String allowed, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=" + value)).isNotNull();
         assertThat(output.getOut().lines())
-                .anyMatch(line -> line.startsWith(key + " = " + value + ": not allowed (\"" + key + "\"")
+                .anyMatch(line -> line.startsWith(key + " = " + value + ": invalid value (\"" + key + "\"")
                         && line.contains("commandLineArgs")
-                        && line.contains("Allowed: ")
+                        && line.contains("Expected: ")
                         && line.contains(allowed));
         assertThat(output).doesNotContain("\tat ");
     }
@@ -130,7 +130,7 @@ class BadConfigurationTest {
     @ValueSource(strings = {"flom.daemon.socket-name", "flom.tls.certificate"})
     void rejectsPathThatTheFileSystemCannotRepresent(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=/tmp/a\0b")).isNotNull();
-        assertThat(output).contains(key + " = /tmp/a\\u0000b: not allowed (");
+        assertThat(output).contains(key + " = /tmp/a\\u0000b: invalid value (");
     }
 
     @Test
@@ -153,7 +153,7 @@ class BadConfigurationTest {
         assertThatThrownBy(() -> Bound.run("--spring.config.additional-location=" + file))
                 .isNotNull();
         assertThat(output)
-                .contains("flom.server.first-message-timeout = 5000: not allowed")
+                .contains("flom.server.first-message-timeout = 5000: invalid value")
                 .contains("10ms to 1h");
     }
 
@@ -171,7 +171,7 @@ class BadConfigurationTest {
         assertThatThrownBy(() -> Bound.run(Map.of("FLOM_DAEMON_UNICASTPORT", "70000")))
                 .isNotNull();
         assertThat(output)
-                .contains("flom.daemon.unicast-port = 70000: not allowed")
+                .contains("flom.daemon.unicast-port = 70000: invalid value")
                 .contains("FLOM_DAEMON_UNICASTPORT");
     }
 
@@ -180,8 +180,8 @@ class BadConfigurationTest {
         assertThatThrownBy(() -> Bound.run("--flom.daemon.unicast-port=-1", "--flom.daemon.multicast-port=-2"))
                 .isNotNull();
         assertThat(output)
-                .contains("flom.daemon.unicast-port = -1: not allowed")
-                .contains("flom.daemon.multicast-port = -2: not allowed");
+                .contains("flom.daemon.unicast-port = -1: invalid value")
+                .contains("flom.daemon.multicast-port = -2: invalid value");
     }
 
     @ParameterizedTest
@@ -196,9 +196,9 @@ class BadConfigurationTest {
     void unknownKeyFailsStartup(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=29000")).isNotNull();
         assertThat(output.getOut().lines())
-                .anyMatch(line -> line.startsWith(key + " = 29000: there is no such key (")
+                .anyMatch(line -> line.startsWith(key + " = 29000: unknown setting (")
                         && line.contains("commandLineArgs")
-                        && line.contains("Allowed are flom."));
+                        && line.contains("Valid settings: flom."));
         assertThat(output).doesNotContain("\tat ");
     }
 
@@ -206,7 +206,7 @@ class BadConfigurationTest {
     void listsValidKeysWhenAKeyIsUnknown(CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--flom.daemon.unicast-prot=1")).isNotNull();
         assertThat(output)
-                .contains("Allowed are flom.daemon.unicast-address, flom.daemon.unicast-port, flom.daemon.multicast-");
+                .contains("Valid settings: flom.daemon.unicast-address, flom.daemon.unicast-port, flom.daemon.multicast-");
     }
 
     @ParameterizedTest
@@ -222,7 +222,7 @@ class BadConfigurationTest {
     void hidesValueOfMisspelledSecretKey(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=hard-to-guess-0815")).isNotNull();
         assertThat(output)
-                .contains(key + " = (not shown): there is no such key (")
+                .contains(key + " = (not shown): unknown setting (")
                 .doesNotContain("hard-to-guess");
     }
 
@@ -237,7 +237,7 @@ class BadConfigurationTest {
             })
     void failsStartupWhenEnvironmentVariableNamesUnknownSetting(String variable, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run(Map.of(variable, "29000"))).isNotNull();
-        assertThat(output).contains(variable + " = 29000: there is no such key (environment). Allowed are flom.");
+        assertThat(output).contains(variable + " = 29000: unknown setting (environment). Valid settings: flom.");
     }
 
     @ParameterizedTest

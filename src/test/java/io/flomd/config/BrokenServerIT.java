@@ -47,7 +47,7 @@ class BrokenServerIT {
                     .isTrue();
             assertThat(server.exitValue()).as(log()).isEqualTo(LockingConfiguration.HaltOnFatalError.EXIT_CODE);
             assertThat(log())
-                    .containsPattern("ERROR .*flomd is broken and ends with exit code 70")
+                    .containsPattern("ERROR .*fatal error, exiting with status 70")
                     .contains(reason);
         } finally {
             server.destroyForcibly();
@@ -64,7 +64,7 @@ class BrokenServerIT {
             client.unlock(PlantedFaults.TRIGGER);
             assertThat(other.receive()).contains("rc=\"0\"");
             assertThat(server.isAlive()).isTrue();
-            assertThat(log()).containsOnlyOnce("failed and is not updated any more");
+            assertThat(log()).containsOnlyOnce("failed and is no longer updated");
         } finally {
             server.destroyForcibly();
         }

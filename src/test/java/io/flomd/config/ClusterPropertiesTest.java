@@ -51,7 +51,7 @@ class ClusterPropertiesTest {
         for (int count = 1; count <= 7; count++) {
             assertThatCode(onLoopback(count)::check).doesNotThrowAnyException();
         }
-        assertThatThrownBy(onLoopback(8)::check).hasMessage("flom.cluster.members has 8 nodes; allowed are at most 7");
+        assertThatThrownBy(onLoopback(8)::check).hasMessage("flom.cluster.members has 8 nodes; the maximum is 7");
     }
 
     private static ClusterProperties onLoopback(int count) {
@@ -115,7 +115,7 @@ class ClusterPropertiesTest {
                         "--flom.cluster." + setting))
                 .isNotNull();
         assertThat(output)
-                .contains("flom.cluster has " + setting.split("=")[0] + " and no members: ")
+                .contains("flom.cluster has " + setting.split("=")[0] + " but no members, ")
                 .doesNotContain("listening for locks", "hard-to-guess", "\tat ");
     }
 
@@ -124,7 +124,7 @@ class ClusterPropertiesTest {
         assertThatThrownBy(() ->
                         withoutMembers("n1", "/data", "hard-to-guess-0815").check())
                 .isInstanceOf(StartException.class)
-                .hasMessageStartingWith("flom.cluster has node, data-directory, secret and no members: ");
+                .hasMessageStartingWith("flom.cluster has node, data-directory, secret but no members, ");
     }
 
     @Test

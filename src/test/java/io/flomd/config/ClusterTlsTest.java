@@ -72,7 +72,7 @@ class ClusterTlsTest {
         bundles.updateBundle("nodes", SslBundle.of(new PemSslStoreBundle((PemSslStoreDetails) null, null)));
         assertThat(shown()).isEqualTo("CN=n1-again");
         assertThat(reloads("failed")).isEqualTo(1);
-        assertThat(output).contains("the old one stays: it has no certificate with a key");
+        assertThat(output).contains("keeping the old one: the bundle has no certificate with a private key");
     }
 
     @Test
@@ -80,18 +80,18 @@ class ClusterTlsTest {
         bundles.registerBundle("nodes", ServerTlsTest.bundle(authority.files("n1")));
         start();
         await().atMost(Duration.ofMinutes(2))
-                .untilAsserted(() -> assertThat(output).contains("the certificate for other nodes of n1 expires at"));
+                .untilAsserted(() -> assertThat(output).contains("the cluster certificate of n1 expires at"));
     }
 
     @Test
     void reportsMissingOrUnusableBundle() {
         assertThatThrownBy(this::start)
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("flom.cluster.bundle = nodes: there is no such bundle");
+                .hasMessageContaining("flom.cluster.bundle = nodes: no such bundle");
         bundles.registerBundle("nodes", SslBundle.of(new PemSslStoreBundle((PemSslStoreDetails) null, null)));
         assertThatThrownBy(this::start)
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("flom.cluster.bundle = nodes: it has no certificate with a key");
+                .hasMessageContaining("flom.cluster.bundle = nodes: the bundle has no certificate with a private key");
     }
 
     private double reloads(String outcome) {

@@ -128,7 +128,7 @@ class FlomConfSourceTest {
         assertThat(output).doesNotContain("has no effect");
         String two = "--flom.config-file=" + file("flom.conf", files);
         assertThatThrownBy(() -> effective(two)).isNotNull();
-        assertThat(output).contains("[TLS]/TlsCaCertificate is missing in ").doesNotContain("\tat ");
+        assertThat(output).contains("[TLS]/TlsCaCertificate is missing from ").doesNotContain("\tat ");
         assertThat(effective(two, "--flom.tls.bundle=locks")).endsWith("[TLS]/TlsCheckPeerId=0");
         assertThat(output).contains("[TLS]/TlsCertificate has no effect").contains("[TLS]/TlsPrivateKey has no effect");
     }
@@ -140,8 +140,8 @@ class FlomConfSourceTest {
         String conf = file("flom.conf", "[" + section + "]\n" + key + "=/c\n");
         assertThatThrownBy(() -> effective("--flom.config-file=" + conf)).isNotNull();
         assertThat(output)
-                .contains("[TLS]/TlsCertificate is missing in ")
-                .contains("[" + section + "]/" + key + " in line 2 is no key");
+                .contains("[TLS]/TlsCertificate is missing from ")
+                .contains("[" + section + "]/" + key + " on line 2 is not a known key");
     }
 
     @Test
@@ -258,8 +258,8 @@ class FlomConfSourceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     [Daemon]:UnicastPort=abc        | line 2: [Daemon]/UnicastPort is 'abc', but must be
-                    [Daemon]:UnicastPort=70000      | flom.daemon.unicast-port = 70000: not allowed ([Daemon]/UnicastPort in line 2 of
-                    [Network]:TcpKeepaliveTime=0    | flom.network.tcp-keepalive-time = 0: not allowed ([Network]/TcpKeepaliveTime in line 2
+                    [Daemon]:UnicastPort=70000      | flom.daemon.unicast-port = 70000: invalid value ([Daemon]/UnicastPort on line 2 of
+                    [Network]:TcpKeepaliveTime=0    | flom.network.tcp-keepalive-time = 0: invalid value ([Network]/TcpKeepaliveTime on line 2
                     UnicastPort=1                   | line 1: 'UnicastPort=1' stands before the first section
                     """)
     void invalidFileFailsStartup(String lines, String message, CapturedOutput output) throws IOException {

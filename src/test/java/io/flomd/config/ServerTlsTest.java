@@ -91,7 +91,7 @@ class ServerTlsTest {
         Files.move(broken, files.certificate(), StandardCopyOption.ATOMIC_MOVE);
         await().atMost(PATIENCE).until(() -> reloads("failed") == 1);
         assertThat(shown.context()).isSameAs(first);
-        assertThat(output).contains("the old one stays").contains(files.certificate() + " holds no certificate");
+        assertThat(output).contains("keeping the old one").contains(files.certificate() + " holds no certificate");
 
         Files.delete(files.certificate());
         await().atMost(PATIENCE).until(() -> reloads("failed") == 2);
@@ -171,7 +171,7 @@ class ServerTlsTest {
                 .untilAsserted(() -> assertThat(output).contains("the TLS certificate of one expires at"));
         tls.close();
         start(of(files), Clock.fixed(Instant.now().plus(Duration.ofDays(9)), ZoneOffset.UTC));
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(output).contains("has expired at"));
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(output).contains("expired at"));
     }
 
     @Test
@@ -179,7 +179,7 @@ class ServerTlsTest {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now().plus(Duration.ofDays(3_650)));
         InstantSource clock = now::get;
         start(of(new TestAuthority(folder).files("one")), clock.withZone(ZoneOffset.UTC));
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(output).contains("has expired at"));
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(output).contains("expired at"));
         now.set(Instant.now());
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(output).contains("the TLS certificate of one expires at"));
@@ -194,7 +194,7 @@ class ServerTlsTest {
                 .hasMessageContaining("absent cannot be read");
         assertThatThrownBy(() -> start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5))))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("flom.tls.bundle = locks: there is no such bundle");
+                .hasMessageContaining("flom.tls.bundle = locks: no such bundle");
     }
 
     @ParameterizedTest
@@ -202,9 +202,9 @@ class ServerTlsTest {
             c | '' | '' | false | '' | need | private-key is missing
             '' | k | '' | false | '' | need | certificate is missing
             c | k | '' | false | '' | need | ca-certificate is missing
-            c | k | a | false | b | need | allowed is one of both
-            '' | '' | '' | true | '' | need | flom.tls.check-peer-id = true needs certificates of clients
-            c | k | a | true | '' | none | flom.tls.check-peer-id = true needs certificates of clients
+            c | k | a | false | b | need | use either the bundle or the files
+            '' | '' | '' | true | '' | need | flom.tls.check-peer-id = true requires client certificates
+            c | k | a | true | '' | none | flom.tls.check-peer-id = true requires client certificates
             c | k | a | true | '' | need | -
             '' | '' | '' | true | b | need | -
             '' | '' | '' | false | '' | none | -

@@ -54,9 +54,9 @@ class SettingsFileTest {
         String text = "flom:\n  " + names[0] + ":\n    " + names[1] + ": " + value + "\n";
         assertThatThrownBy(() -> start("a.yml", text, StandardCharsets.UTF_8)).isNotNull();
         assertThat(output)
-                .contains("flom." + key + " = " + value + ": not allowed (")
+                .contains("flom." + key + " = " + value + ": invalid value (")
                 .contains("3:")
-                .contains("Allowed: " + allowed);
+                .contains("Expected: " + allowed);
     }
 
     @Test
@@ -145,7 +145,7 @@ class SettingsFileTest {
         Files.createDirectory(folder.resolve(name));
         assertThatThrownBy(() -> Bound.run(Map.of(), "--spring.config.additional-location=" + folder + "/"))
                 .isNotNull();
-        assertThat(output).contains(name + "] is a directory and no file").doesNotContain("\tat ");
+        assertThat(output).contains(name + "] is a directory, not a file").doesNotContain("\tat ");
     }
 
     /**
@@ -175,9 +175,9 @@ class SettingsFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-                    daemon.socket-name       | "/run/socket"          | without quotes around it
-                    cluster.data-directory   | '/var/lib/flomd'       | without quotes around it
-                    cluster.data-directory   | /var/lib/flomd # disk  | without a comment behind it
+                    daemon.socket-name       | "/run/socket"          | without surrounding quotes
+                    cluster.data-directory   | '/var/lib/flomd'       | without surrounding quotes
+                    cluster.data-directory   | /var/lib/flomd # disk  | without a trailing comment
                     """)
     void rejectsEnvironmentValueThatContainsQuotesOrComment(
             String key, String value, String cause, CapturedOutput output) {
@@ -200,11 +200,11 @@ class SettingsFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    'flom:\n\tdaemon:\n'                        | a.yml] line 2, column 1 is no YAML: found character
-                    'flom: {}\nflom: {}\n'                      | a.yml] line 2, column 1 is no YAML: found duplicate key flom
-                    'flom:\n  a:\u00a0b\n  c: 1\n'            | write an ordinary blank
-                    'flom:\n  daemon:\n    unicast-port:1\n'   | flom.daemon = unicast-port:1: there is no such key
-                    'flom: {}\n\u001a'                          | a.yml] has the character \\u001a as number 10, which YAML does not allow
+                    'flom:\n\tdaemon:\n'                        | a.yml] line 2, column 1 is not valid YAML: found character
+                    'flom: {}\nflom: {}\n'                      | a.yml] line 2, column 1 is not valid YAML: found duplicate key flom
+                    'flom:\n  a:\u00a0b\n  c: 1\n'            | replace the no-break space with an ordinary space
+                    'flom:\n  daemon:\n    unicast-port:1\n'   | flom.daemon = unicast-port:1: unknown setting
+                    'flom: {}\n\u001a'                          | a.yml] has the character \\u001a at position 10, which YAML does not allow
                     'flom.daemon.unicast-port=1\n'              | a.yml] has text without keys
                     'flom.daemon.unicast-port:1\n'              | a.yml] has text without keys
                     '- flom.daemon.unicast-port: 1\n'           | a.yml] has text without keys
@@ -220,7 +220,7 @@ class SettingsFileTest {
         assertThatThrownBy(() -> start("a.yml", "flom: {}\n", StandardCharsets.UTF_16LE))
                 .isNotNull();
         assertThat(output)
-                .contains("a.yml] has the character \\u0000 as number 2", "save the file as UTF-8")
+                .contains("a.yml] has the character \\u0000 at position 2", "save the file as UTF-8")
                 .doesNotContain("\tat ");
     }
 
@@ -275,7 +275,7 @@ class SettingsFileTest {
     void reportsYamlFileThatIsNotUtf8(CapturedOutput output) {
         assertThatThrownBy(() -> start("a.yml", "# Schlüssel\nflom:\n", StandardCharsets.ISO_8859_1))
                 .isNotNull();
-        assertThat(output).contains("a.yml").contains("is not UTF-8").doesNotContain("\tat ");
+        assertThat(output).contains("a.yml").contains("is not valid UTF-8").doesNotContain("\tat ");
     }
 
     /**
@@ -337,7 +337,7 @@ class SettingsFileTest {
         assertThatThrownBy(() -> start(file, text.translateEscapes(), StandardCharsets.UTF_8))
                 .isNotNull();
         assertThat(output)
-                .contains(key + " has no effect in ", file, ": write it there as " + meant + "\n")
+                .contains(key + " has no effect in ", file, ": in this file, write it as " + meant + "\n")
                 .doesNotContain("\tat ");
     }
 

@@ -62,7 +62,7 @@ class StandaloneIT {
         try (TestClient bad = new TestClient(ServiceProcess.locks(log()));
                 TestClient holder = new TestClient(ServiceProcess.locks(log()))) {
             bad.send("\"no\nmessage\"</msg>");
-            JsonNode line = awaitLine("sent no message of the protocol");
+            JsonNode line = awaitLine("sent an invalid message");
             assertThat(line.get("peer").asString()).isEqualTo("127.0.0.1:" + bad.socket.getLocalPort());
             assertThat(line.get("session").asString()).startsWith("0-");
             assertThat(line.get("log").get("level").asString()).isEqualTo("WARN");
@@ -74,7 +74,7 @@ class StandaloneIT {
                     .get("token")
                     .asString();
             ask("DELETE", "/api/v1/locks/" + token + "?reason=test");
-            JsonNode lost = awaitLine("loses its lock of nightly");
+            JsonNode lost = awaitLine("lost its lock on nightly");
             assertThat(lost.get("resource").asString()).isEqualTo("nightly");
             assertThat(lost.get("peer").asString()).isEqualTo("127.0.0.1:" + holder.socket.getLocalPort());
         }

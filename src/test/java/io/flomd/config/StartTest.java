@@ -212,7 +212,7 @@ class StartTest {
             awaitLog(context);
             assertThat(output.getOut().lines().filter(line -> line.contains(" WARN ")))
                     .hasSize(2)
-                    .anyMatch(line -> line.contains("listening on every address of this host without TLS")
+                    .anyMatch(line -> line.contains("listening on all addresses of this host without TLS")
                             && line.contains(
                                     "port " + context.getBean(FlomServer.class).port()))
                     .anyMatch(line -> line.contains("without access rules"));
@@ -243,7 +243,7 @@ class StartTest {
             }
             awaitLog(context);
             assertThat(output)
-                    .contains("(peer id a\\n2026-01-01T00:00:00.000Z ERROR forged \\r\\u001b[2J\\u009b31m\\u202e)")
+                    .contains("(peer ID a\\n2026-01-01T00:00:00.000Z ERROR forged \\r\\u001b[2J\\u009b31m\\u202e)")
                     .contains("unlocks /a\\r\\u001b[2J");
             assertThat(output.getOut().lines()).noneMatch(line -> line.startsWith("2026-01-01T00:00:00.000Z ERROR"));
             assertThat(output.getOut()).doesNotContain("\u001b", "\u009b", "\u202e", "\r");
@@ -291,9 +291,9 @@ class StartTest {
 
     @ParameterizedTest
     @CsvSource({
-        "server, port, 65536, there is no such port; set server.port to one from 0 to 65535",
-        "management.server, port, 65536, there is no such port; set management.server.port to one from 0 to 65535",
-        "server, address, 192.0.2.1, this host has no such address; set server.address to one that it has",
+        "server, port, 65536, invalid port; set server.port to a number from 0 to 65535",
+        "management.server, port, 65536, invalid port; set management.server.port to a number from 0 to 65535",
+        "server, address, 192.0.2.1, this host has no such address; set server.address to one of its addresses",
     })
     void explainsInvalidHttpPortOrAddress(String http, String key, String value, String why, CapturedOutput output) {
         assertThatThrownBy(() -> start("--" + http + "." + key + "=" + value)).isNotNull();
@@ -312,9 +312,9 @@ class StartTest {
     void explainsMissingHttpsFiles(String key, String value, String why, CapturedOutput output) {
         assertThatThrownBy(() -> start("--server.ssl." + key + "=" + value)).isNotNull();
         assertThat(output)
-                .contains("HTTP cannot speak TLS: ")
+                .contains("cannot set up HTTPS: ")
                 .contains(why)
-                .contains("server.ssl has to name a certificate and its certificate-private-key")
+                .contains("server.ssl must specify a certificate and its certificate-private-key")
                 .doesNotContain("\tat ");
     }
 
@@ -323,7 +323,7 @@ class StartTest {
         try (ConfigurableApplicationContext context = start("--flom.admin.operator-token-file=missing-token")) {
             assertThat(context.isRunning()).isTrue();
             await().atMost(Duration.ofSeconds(60))
-                    .until(() -> output.getOut().contains("missing-token has no token of the operator: "));
+                    .until(() -> output.getOut().contains("missing-token contains no valid operator token: "));
         }
     }
 
@@ -333,7 +333,7 @@ class StartTest {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.lease.max-ttl=" + longest)) {
             awaitLog(context);
             assertThat(output.getOut()
-                            .contains("no client can open a lease: its shortest time, 1000 ms (flom.lease.min-ttl)"))
+                            .contains("no client can open a lease: the minimum TTL, 1000 ms (flom.lease.min-ttl)"))
                     .isEqualTo(isNamed);
         }
     }
@@ -344,7 +344,7 @@ class StartTest {
             awaitLog(context);
             assertThat(output)
                     .contains(
-                            "server.port=9000 on the command line has no effect: a setting is written there as --key=value")
+                            "server.port=9000 on the command line has no effect: write settings as --key=value")
                     .contains("-Dserver.port=9000 on the command line has no effect");
         }
     }
@@ -370,7 +370,7 @@ class StartTest {
         assertThat(output)
                 .contains(value)
                 .contains("commandLineArgs")
-                .contains("a duration needs a unit: ns, us, ms, s, m, h or d, as in 10s")
+                .contains("a duration requires a unit (ns, us, ms, s, m, h or d), as in 10s")
                 .doesNotContain("\tat ");
     }
 
@@ -428,7 +428,7 @@ class StartTest {
                         List.of("evil.example", "127.0.0.1.evil.example:8080", "flomd.locking.svc.evil.example")) {
                     assertThat(answer(context, port, get, host))
                             .startsWith("HTTP/1.1 421 ")
-                            .contains("Host = " + host + ": not answered. Allowed: IP addresses, ")
+                            .contains("Host = " + host + ": unknown host name. This server accepts IP addresses, ")
                             .contains("flomd.locking.svc", "flom.http.allowed-hosts");
                 }
             }

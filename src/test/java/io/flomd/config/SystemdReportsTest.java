@@ -33,7 +33,7 @@ class SystemdReportsTest {
     void reportsReadyOnceItServesLocks() {
         reports.report(Duration.ZERO);
         reports.report(SHORTLY);
-        assertThat(messages).containsExactly("READY=1\nSTATUS=serves locks on 127.0.0.1 port 28015");
+        assertThat(messages).containsExactly("READY=1\nSTATUS=serving locks on 127.0.0.1 port 28015");
     }
 
     @Test
@@ -41,12 +41,12 @@ class SystemdReportsTest {
         status = of("waits for n2");
         reports.report(Duration.ZERO);
         reports.report(SystemdReports.MAX_START.minusNanos(1));
-        assertThat(messages).containsExactly("STATUS=takes no clients: waits for n2");
+        assertThat(messages).containsExactly("STATUS=not accepting clients: waits for n2");
         reports.report(SystemdReports.MAX_START);
-        assertThat(messages).endsWith("READY=1\nSTATUS=takes no clients: waits for n2");
+        assertThat(messages).endsWith("READY=1\nSTATUS=not accepting clients: waits for n2");
         status = of(null);
         reports.report(SystemdReports.MAX_START.plus(SHORTLY));
-        assertThat(messages).hasSize(3).endsWith("READY=1\nSTATUS=serves locks on 127.0.0.1 port 28015");
+        assertThat(messages).hasSize(3).endsWith("READY=1\nSTATUS=serving locks on 127.0.0.1 port 28015");
     }
 
     @Test
@@ -88,7 +88,7 @@ class SystemdReportsTest {
         try (NotifySocket socket = new NotifySocket(folder + "/none")) {
             socket.send("READY=1");
             await().untilAsserted(() -> assertThat(output)
-                    .contains("the status cannot be sent to systemd at NOTIFY_SOCKET=" + folder + "/none: "));
+                    .contains("cannot send the status to systemd at NOTIFY_SOCKET=" + folder + "/none: "));
         }
     }
 

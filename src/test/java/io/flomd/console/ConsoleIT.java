@@ -71,7 +71,7 @@ class ConsoleIT extends ConsoleFixture {
         String named = first.locator(".client").innerText();
 
         button(page, "Release the lock").click();
-        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("need the token of an operator");
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("require an operator token");
         button(page, "Enter a token").click();
         page.getByLabel("Token").fill("a guess");
         button(page, "Sign in").click();
@@ -134,7 +134,7 @@ class ConsoleIT extends ConsoleFixture {
     void signsInWithTokenFromLinkAndRemovesItFromUrl() {
         Page page = browser().open();
         page.navigate(service().page("#token=no-token-of-this-service"));
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is nobody's");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is unknown");
         assertThat(button(page, "Read only")).hasCount(1);
         // Navigate in the same tab, so that the page is not reloaded.
         page.navigate(service().page("#token=" + ServiceWithClients.OPERATOR_TOKEN));

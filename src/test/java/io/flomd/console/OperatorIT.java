@@ -77,7 +77,7 @@ class OperatorIT extends ConsoleFixture {
         service().client("bob@web2 waits.sh[2]", "/disks");
         Page page = openAsOperator("#/resource?name=/disks");
         reserve(page, "disks <b>are</b> exchanged");
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Another client has the lock");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Another client holds the lock");
         page.getByLabel("Revoke the lock from its current holders").check();
         button(page, "Reserve lock").click();
         String command = page.locator(".key").innerText();
@@ -189,7 +189,7 @@ class OperatorIT extends ConsoleFixture {
         assertThat(seriousFindings(page)).isEmpty();
         page.getByLabel("Token").fill("a guess");
         page.keyboard().press("Enter");
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is nobody's");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("The token is unknown");
         page.getByLabel("Token").fill(ServiceWithClients.OPERATOR_TOKEN);
         page.keyboard().press("Enter");
         assertThat(page.getByLabel("Held by")).containsText("anna@web1 linked.sh[1]");

@@ -149,9 +149,9 @@ class CompoundRequestsTest {
     @Test
     void rejectsInvalidParentWithoutEchoingItsValue() {
         assertThat(text(put(first, 1, "resource=/a&under=almost-a-secret"), "/detail"))
-                .startsWith("under = 15 characters is not possible");
+                .startsWith("under = 15 characters is invalid");
         assertThat(text(put(first, 1, "resource=/a&resource=/b&resource=/c&under=1&under=2"), "/detail"))
-                .startsWith("under = 2 values is not possible");
+                .startsWith("under = 2 values is invalid");
     }
 
     @Test
@@ -192,7 +192,7 @@ class CompoundRequestsTest {
         put(first, 1, "resource=/cache");
 
         assertThat(text(put(first, 2, "resource=/cache&wait=1h&poll=0"), "/warning"))
-                .startsWith("this lease has /cache in mode EX itself, by request 1");
+                .startsWith("this lease already holds /cache in mode EX through request 1");
     }
 
     @Test

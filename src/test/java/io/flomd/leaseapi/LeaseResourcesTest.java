@@ -83,7 +83,7 @@ class LeaseResourcesTest {
 
     @Test
     void warnsWhenPathLooksLikeSemaphoreName() {
-        assertThat(warning(put("/teams/blue[2]", ""))).contains("is one lock", "kind=semaphore");
+        assertThat(warning(put("/teams/blue[2]", ""))).contains("is a single lock", "kind=semaphore");
     }
 
     @Test

@@ -193,10 +193,10 @@ class LeaseRoutesTest {
         for (int i = 0; i < 2; i++) {
             Answer busy = server.askLease(anna, "PUT", "/locks/8", "resource=/own");
             assertProblem(busy, 409, "busy");
-            assertThat(busy.body().get("detail").asString()).contains("this lease has /own/a", "request 7");
+            assertThat(busy.body().get("detail").asString()).contains("this lease already holds /own/a", "request 7");
         }
         Answer other = server.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/own");
-        assertThat(other.body().get("detail").asString()).contains("another client has the lock");
+        assertThat(other.body().get("detail").asString()).contains("another client holds the lock");
     }
 
     @Test
@@ -220,16 +220,16 @@ class LeaseRoutesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "resource | resource=nightly.sh | 2 clients hold one each; /nightly.sh is one lock",
+                "resource | resource=nightly.sh | 2 clients can hold it at once; /nightly.sh is a single lock",
                 "resource | resource=/a/ | write '/a'",
                 "resource | resource= | the name is empty",
                 "resource | mode=EX | is missing",
-                "resource | resource=/a&resource=/a | write it once",
+                "resource | resource=/a&resource=/a | specify it only once",
                 "keep | resource=/a&hold=1s&keep=2s | at most 1000 ms, the time of hold",
                 "keep | resource=red.green.blue&keep=2s | nothing for sets",
                 "wait | resource=/a&wait=10 | with a unit",
                 "hold | resource=/a&hold=8d | 1ms to 7d",
-                "quantity | resource=p[5]&quantity=6 | quantity = 6 is not possible. Allowed: at most the 5 units of p[5]",
+                "quantity | resource=p[5]&quantity=6 | quantity = 6 is invalid; expected at most the 5 units of p[5]",
                 "quantity | resource=p[5]&quantity=0 | 1 to 2147483647",
                 "colour | resource=/a&colour=red | resource, mode",
                 "ttl | resource=/a&ttl=1ms | 100ms to 1d",

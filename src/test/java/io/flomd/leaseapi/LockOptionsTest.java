@@ -75,7 +75,7 @@ class LockOptionsTest {
         Answer replaced = put(ben, "resource=/group&wait=1h&group=main");
         assertThat(replaced.status()).isEqualTo(409);
         assertThat(replaced.body().get("reason").asString()).isEqualTo("replaced");
-        assertThat(replaced.body().get("detail").asString()).contains("a later request of the same group");
+        assertThat(replaced.body().get("detail").asString()).contains("a newer request in the same group");
         JsonNode events = resource("/group").get("history");
         assertThat(events.findValuesAsString("details"))
                 .singleElement()
@@ -95,7 +95,7 @@ class LockOptionsTest {
         assertThat(others.body().get("element").asString()).isEqualTo("blue red");
         for (String wrong : new String[] {"red.green.blue&element=yellow", "/a&element=a"}) {
             assertThat(put(carl, "resource=" + wrong).body().get("allowed").asString())
-                    .startsWith("an element of the set");
+                    .startsWith("an element of the requested set");
         }
         assertThat(server.askLease(carl, "PUT", "/locks/2", "ttl=1m&resource=red.green.blue&quantity=4")
                         .status())
@@ -161,6 +161,6 @@ class LockOptionsTest {
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");
         assertThat(refused.status()).isEqualTo(409);
-        assertThat(refused.body().get("detail").asString()).contains("take a greater number");
+        assertThat(refused.body().get("detail").asString()).contains("use a higher request number");
     }
 }

@@ -332,8 +332,8 @@ class SeveralLocksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "resource=/a&resource=/b&resource=/a, is there twice; write it once",
-        "resource=/a/b&resource=/a-b&resource=/a, contains '/a/b'; write only '/a'",
+        "resource=/a&resource=/b&resource=/a, is listed twice; specify it only once",
+        "resource=/a/b&resource=/a-b&resource=/a, contains '/a/b'; specify only '/a'",
     })
     void rejectsDuplicateOrNestedNames(String form, String detail) {
         Answer answer = put(anna, 1, form);

@@ -130,7 +130,7 @@ class BoundedLoggingTest {
             await().atMost(Duration.ofMillis(LIMIT_MILLIS)).until(() -> output.lines.size() == 12);
             assertThat(output.lines.get(10)).endsWith("queued 9");
             assertThat(output.lines.get(11))
-                    .endsWith("WARN 2 lines were left out, the output takes no more (flom.logging.max-queued-lines)");
+                    .endsWith("WARN 2 log lines were dropped: the output cannot keep up (flom.logging.max-queued-lines)");
         }
     }
 
@@ -197,7 +197,7 @@ class BoundedLoggingTest {
             log.info("{} is nothing", 7);
             await().atMost(Duration.ofMillis(LIMIT_MILLIS)).until(() -> output.lines.size() == 7);
             assertThat(output.lines.get(6))
-                    .endsWith("WARN 2 lines were left out, too many in a second (flom.logging.max-lines-per-second):"
+                    .endsWith("WARN 2 log lines were dropped: too many per second (flom.logging.max-lines-per-second):"
                             + " a.b: {} is bad");
             nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1));
             log.warn("{} is bad", 8);

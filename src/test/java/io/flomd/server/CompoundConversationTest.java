@@ -81,9 +81,9 @@ class CompoundConversationTest {
                 "YQ==,5,1,1,0,, YQ==,5,1,1,0,, | is named twice",
                 "YQ==,6,1,1,0,, | lock mode 6 is not one of 0 to 5",
                 "YQ==,5,-1,1,0,, | quantity -1 is negative",
-                "Pz8=,5,1,1,0,, | no resource can have the name",
-                "YQ==,5,1,1,0,YQ==, | element is for sets only",
-                "YQ==,5,1,1,0,,0 | neither a fencing token nor the secret"
+                "Pz8=,5,1,1,0,, | one of the resource names is invalid",
+                "YQ==,5,1,1,0,YQ==, | element applies only to sets",
+                "YQ==,5,1,1,0,,0 | neither a fencing token nor a lease secret"
             })
     void refusesWithReasonButStaysConnectedWhenOneRequestedLockIsInvalid(String parts, String cause) {
         client.lock("first");

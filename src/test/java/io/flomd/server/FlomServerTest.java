@@ -221,13 +221,13 @@ class FlomServerTest {
             assertThat(server.seen).contains("connected unix");
             assertThatThrownBy(() -> new TestServer(settings, EngineClock.WALL))
                     .isInstanceOf(ListenException.class)
-                    .hasMessageContaining("another server listens there");
+                    .hasMessageContaining("another server is listening on it");
         }
         assertThat(path).doesNotExist();
         Files.writeString(path, "precious");
         assertThatThrownBy(() -> new TestServer(settings, EngineClock.WALL))
                 .isInstanceOf(ListenException.class)
-                .hasMessageContaining("no socket");
+                .hasMessageContaining("not a socket");
         assertThat(path).hasContent("precious");
     }
 
@@ -238,7 +238,7 @@ class FlomServerTest {
             ServerSettings base = TestServer.settings("127.0.0.1");
             assertFailure(withAddress(base, "127.0.0.1", taken.getLocalPort()), "the port is in use");
             assertFailure(withAddress(base, "192.0.2.250", 0), "this host has no such address");
-            assertFailure(withAddress(base, "no-such-host.invalid", 0), "the address is not known");
+            assertFailure(withAddress(base, "no-such-host.invalid", 0), "unknown address");
         }
     }
 

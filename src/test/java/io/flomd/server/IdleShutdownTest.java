@@ -58,7 +58,7 @@ class IdleShutdownTest {
             shutdown.after(100);
             assertThat(over.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
-        assertThat(broken).hasValue("the end of an idle server: planted");
+        assertThat(broken).hasValue("the idle shutdown: planted");
     }
 
     private void onBroken(String where, Throwable cause) {

@@ -129,7 +129,7 @@ class ServerWithFaultyEngineTest {
             client.send(TestClient.lockMessage("trigger", 5, true));
             await().atMost(TIMEOUT)
                     .until(() -> server.seen.stream()
-                            .anyMatch(text -> text.startsWith("broken the connection of 127.0.0.1")
+                            .anyMatch(text -> text.startsWith("broken the connection from 127.0.0.1")
                                     && text.endsWith("StackOverflowError: planted")));
         }
     }

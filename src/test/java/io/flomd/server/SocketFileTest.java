@@ -123,7 +123,7 @@ class SocketFileTest {
             assertThatThrownBy(() -> start(socket))
                     .isInstanceOf(ListenException.class)
                     .hasMessageContaining(socket.toString())
-                    .hasMessageContaining("another server listens there");
+                    .hasMessageContaining("another server is listening on it");
             assertThat(first.server.isRunning()).isTrue();
             assertThat(answers(socket)).isTrue();
             assertThat(filesIn(folder)).containsExactly(socket);
@@ -177,7 +177,7 @@ class SocketFileTest {
         Path file = Files.writeString(folder.resolve("s"), "precious");
         assertThatThrownBy(() -> start(file))
                 .isInstanceOf(ListenException.class)
-                .hasMessageContaining("no socket");
+                .hasMessageContaining("not a socket");
         assertThat(file).hasContent("precious");
         assertThat(filesIn(folder)).containsExactly(file);
     }

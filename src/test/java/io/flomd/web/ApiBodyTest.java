@@ -101,17 +101,17 @@ class ApiBodyTest {
             name=a&count=two           | count | 1 to 9
             name=a&flag=yes            | flag  | true, false
             name=a&colour=red          | colour | name, count, flag
-            name=a%2                   | name  | % only before two hexadecimal digits
-            name=a%zz                  | name  | % only before two hexadecimal digits
-            name=%E9                   | name  | text in UTF-8
+            name=a%2                   | name  | two hexadecimal digits after each %
+            name=a%zz                  | name  | two hexadecimal digits after each %
+            name=%E9                   | name  | UTF-8 text
             {"name":"a","name":"b"}    | name  | one value
-            {"name":["a"]}             | name  | a text, a number, true or false
-            {"name":{"a":1}}           | name  | a text, a number, true or false
+            {"name":["a"]}             | name  | a string, a number, true or false
+            {"name":{"a":1}}           | name  | a string, a number, true or false
             {"name":"a","count":2.5}   | count | 1 to 9
-            {"name":"a","count":"      | count | name=value&name=value, or an object of JSON
-            {"name":"a","cou           | body  | name=value&name=value, or an object of JSON
-            {"name":"a"                | body  | name=value&name=value, or an object of JSON
-            {"name":"a"} x             | body  | name=value&name=value, or an object of JSON
+            {"name":"a","count":"      | count | name=value&name=value, or a JSON object
+            {"name":"a","cou           | body  | name=value&name=value, or a JSON object
+            {"name":"a"                | body  | name=value&name=value, or a JSON object
+            {"name":"a"} x             | body  | name=value&name=value, or a JSON object
             """)
     void listsAllowedValuesWhenParameterIsInvalid(String body, String parameter, String allowed)
             throws IOException, InterruptedException {
@@ -132,8 +132,8 @@ class ApiBodyTest {
 
     @Test
     void rejectsBodyWithUnsupportedCharsetTypeOrCompression() throws IOException, InterruptedException {
-        assertProblem(put("name=é".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "name", "text in UTF-8");
-        assertProblem(put("{\"name\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "body", "text in UTF-8");
+        assertProblem(put("name=é".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "name", "UTF-8 text");
+        assertProblem(put("{\"name\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "body", "UTF-8 text");
         String types = "application/x-www-form-urlencoded or application/json, in UTF-8";
         for (String type : List.of("text/xml", "multipart/form-data; boundary=x", "application/json; charset=latin1")) {
             assertProblem(put(utf8("name=a"), KEY, "k", "Content-Type", type), "Content-Type", types);
@@ -172,7 +172,7 @@ class ApiBodyTest {
     @Test
     void rejectsBodyParameterInQueryString() throws IOException, InterruptedException {
         assertProblem(
-                server.ask("PUT", "/things?name=a", new byte[0], KEY, "k"), "name", "in the body, not in the address");
-        assertProblem(server.ask("PUT", "/things?x=a", new byte[0], KEY, "k"), "x", "no parameter");
+                server.ask("PUT", "/things?name=a", new byte[0], KEY, "k"), "name", "in the body, not in the URL");
+        assertProblem(server.ask("PUT", "/things?x=a", new byte[0], KEY, "k"), "x", "no parameters");
     }
 }

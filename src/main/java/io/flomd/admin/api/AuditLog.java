@@ -85,7 +85,7 @@ record AuditLog(
     }
 
     void drained(Caller caller, String reason) {
-        logStart(caller, "drains this server", reason);
+        logStart(caller, "is draining this server", reason);
         note(HttpEvent.CHANGED_SERVER, "draining", caller.signedReason(reason));
     }
 

@@ -16,12 +16,12 @@ final class ClientFilter {
     private static final List<Condition> CONDITIONS = List.of(
             condition(
                     "address",
-                    "address begins with this",
+                    "address begins with this text",
                     (client, text) -> client.peerAddress().startsWith(text)),
             new Condition(
                     ApiParameter.text("principal", "Only clients with this name in their certificate"),
                     (client, text) -> text.equals(client.principal())),
-            condition("process", "process begins with this", SessionInfo::hasProcess),
+            condition("process", "process begins with this text", SessionInfo::hasProcess),
             condition("user", ClientProgram::user),
             condition("host", ClientProgram::host),
             condition("command", ClientProgram::command));
@@ -39,7 +39,7 @@ final class ClientFilter {
      * part must begin with the search text. If the search text ends with a space, the part must match exactly.
      */
     private static Condition condition(String name, Function<ClientProgram, @Nullable String> part) {
-        return condition(name, name + " begins with this; a blank at the end means the whole text", (client, text) -> {
+        return condition(name, name + " begins with this text; add a trailing space for an exact match", (client, text) -> {
             ClientProgram program = ClientProgram.of(client.process());
             String value = program == null ? null : part.apply(program);
             return value != null && (value + " ").startsWith(text);

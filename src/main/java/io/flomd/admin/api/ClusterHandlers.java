@@ -97,7 +97,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
 
     List<ApiRoute> routes() {
         return List.of(
-                ApiRoute.get("/cluster", "getCluster", "The nodes of the cluster, as this one sees them")
+                ApiRoute.get("/cluster", "getCluster", "The nodes of the cluster, as this node sees them")
                         .blocking()
                         .problems(ProblemType.NO_CLUSTER)
                         .role(Role.READER)
@@ -106,9 +106,9 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                         ApiRoute.put(
                                         "/cluster/members/{name}",
                                         "addClusterMember",
-                                        "Adds a node with an empty disk, also one that was a member before")
+                                        "Adds a node with an empty disk, which may be a former member")
                                 .takes(NAME, ADDRESS),
-                        request -> "adds the node " + request.get(NAME) + " at " + request.get(ADDRESS),
+                        request -> "is adding node " + request.get(NAME) + " at " + request.get(ADDRESS),
                         (log, request) -> log.add(request.get(NAME), request.get(ADDRESS))),
                 changeRoute(
                         ApiRoute.delete(
@@ -116,7 +116,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                                         "removeClusterMember",
                                         "Removes a node from the cluster, after its clients have finished")
                                 .takes(NAME),
-                        request -> "removes the node " + request.get(NAME),
+                        request -> "is removing node " + request.get(NAME),
                         // The removed node will show this text as the reason for its removal.
                         (log, request) -> log.remove(
                                 request.get(NAME),
@@ -125,7 +125,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                 changeRoute(
                         ApiRoute.put("/cluster/leader", "setClusterLeader", "Makes another node the leader")
                                 .takes(NODE),
-                        request -> "has the node " + request.get(NODE) + " lead",
+                        request -> "is transferring leadership to node " + request.get(NODE),
                         (log, request) -> log.lead(request.get(NODE))));
     }
 
@@ -162,7 +162,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
 
     private ClusterPart cluster() {
         if (part == null) {
-            throw ApiProblem.of(ProblemType.NO_CLUSTER, "this server stands alone (flom.cluster.members is empty)");
+            throw ApiProblem.of(ProblemType.NO_CLUSTER, "this is a standalone server (flom.cluster.members is empty)");
         }
         return part;
     }

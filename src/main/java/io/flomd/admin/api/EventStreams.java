@@ -64,7 +64,7 @@ final class EventStreams {
     }
 
     ApiRoute route(Scheduler worker) {
-        return ApiRoute.get("/events", "streamEvents", "Events of resources, and statistics every second")
+        return ApiRoute.get("/events", "streamEvents", "Resource events, and statistics every second")
                 .problems(ProblemType.TOO_MANY_STREAMS)
                 .role(Role.READER)
                 .takes(ResourceFilter.TYPE, ResourceFilter.PREFIX, ResourceFilter.ONLY)

@@ -322,7 +322,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
             } else if (effect instanceof LockEffect.ResourceRemoved) {
                 kind = "resource-removed";
             } else {
-                throw new IllegalArgumentException("an answer is no event: " + effect);
+                throw new IllegalArgumentException("a response is not an event: " + effect);
             }
         }
     }

@@ -49,7 +49,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
 
     List<ApiRoute> routes() {
         return List.of(
-                ApiRoute.get("/locks/{token}", "getLock", "A lock that is held, and what its release would do now")
+                ApiRoute.get("/locks/{token}", "getLock", "A held lock, and a preview of the effects of releasing it")
                         .problems(ProblemType.NO_SUCH_LOCK)
                         .role(Role.READER)
                         .takes(TOKEN)
@@ -165,7 +165,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                             || (effect instanceof LockEffect.Refused refused
                                     && refused.refusal() == Refusal.REVOKED))) {
                 throw ApiProblem.of(
-                        ProblemType.NO_SUCH_LOCK, "token", released.token(), "the lock was released meanwhile");
+                        ProblemType.NO_SUCH_LOCK, "token", released.token(), "the lock has already been released");
             }
             audit.released(caller, found, reason);
             SeveralLocks.revokeOthers(engine, holder, signedReason);

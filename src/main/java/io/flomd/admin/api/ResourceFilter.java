@@ -22,20 +22,20 @@ final class ResourceFilter {
     static final ApiParameter<ResourceName> NAME =
             name("The name, percent-encoded").asRequired();
 
-    static final ApiParameter<ResourceName> ONLY = name("Only this resource, or path");
+    static final ApiParameter<ResourceName> ONLY = name("Only this resource or path");
 
     static final ApiParameter<String> TYPE = ApiParameter.choice(
             "type",
             "Only resources of this type",
             Arrays.stream(ResourceType.values()).map(ResourceType::word).toList());
     static final ApiParameter<String> PREFIX =
-            ApiParameter.text("prefix", "Only names that begin with this, and trees with a path that does");
+            ApiParameter.text("prefix", "Only names that begin with this text, and trees that contain such a path");
     static final ApiParameter<String> CONTAINS =
-            ApiParameter.text("contains", "Only names that contain this, and trees with a path that does");
+            ApiParameter.text("contains", "Only names that contain this text, and trees that contain such a path");
     static final ApiParameter<Boolean> WAITING = ApiParameter.choice(
-            "waiting", "Only resources with waiting requests; with false, only others", List.of(true, false));
+            "waiting", "Only resources with waiting requests; if false, only those without", List.of(true, false));
     static final ApiParameter<Long> HELD_LONGER =
-            ApiParameter.number("heldLongerThanMillis", "Only resources that are held longer than this", 0, MAX_MILLIS);
+            ApiParameter.number("heldLongerThanMillis", "Only resources that have been held longer than this", 0, MAX_MILLIS);
     static final ApiParameter<Long> WAITING_LONGER = ApiParameter.number(
             "waitingLongerThanMillis", "Only resources with a request that has waited longer than this", 0, MAX_MILLIS);
     static final ApiParameter<?>[] PARAMETERS = {TYPE, PREFIX, CONTAINS, WAITING, HELD_LONGER, WAITING_LONGER};

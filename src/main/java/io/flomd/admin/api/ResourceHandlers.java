@@ -63,11 +63,11 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
                 one(ApiRoute.get(
                         "/resource",
                         "findResource",
-                        "As getResource, for clients behind a proxy that decodes the slashes of a path")),
+                        "Same as getResource, for clients behind a proxy that decodes the slashes of a path")),
                 ApiRoute.get(
                                 "/timeline",
                                 "getTimeline",
-                                "Waits and holds of a resource that have ended, with their clients")
+                                "Completed waits and holds of a resource, with their clients")
                         .role(Role.READER)
                         .takes(ResourceFilter.NAME, LIMIT)
                         .answers(ConsoleModel.Timeline.class, this::timeline));

@@ -39,7 +39,7 @@ record ServiceHandlers(
                 ApiRoute.get(
                                 "/info",
                                 "getInfo",
-                                "State of the service, numbers of its locks, and permissions of the caller")
+                                "Server state, lock counts, and the caller's permissions")
                         .answers(ApiModel.Info.class, request -> info(request.caller())),
                 ApiRoute.get(
                                 "/graph",
@@ -94,7 +94,7 @@ record ServiceHandlers(
             return null;
         }
         String never = facts.whyNoChanges().get();
-        return never == null ? "changes need the token of an operator: " + ApiProblem.HOW_TO_GET_A_TOKEN : never;
+        return never == null ? "changes require an operator token: " + ApiProblem.tokenHint("operator") : never;
     }
 
     private long longestHoldMicros() {

@@ -34,7 +34,7 @@ record SessionHandlers(LockEngine engine, EngineClock clock, OverviewCache<Sessi
     static final ApiParameter<SessionId> ID = ApiParameter.form(
                     "id",
                     "The id of the session",
-                    "the number of a node, a dash and a number, such as 0-17",
+                    "a node number, a dash and a number, such as 0-17",
                     "^[0-9]{1,9}-[0-9]{1,18}$",
                     SessionHandlers::id)
             .asRequired();
@@ -49,7 +49,7 @@ record SessionHandlers(LockEngine engine, EngineClock clock, OverviewCache<Sessi
             ApiParameter.choice("sort", "Sort order, by id if absent", List.of(BY_ID, BY_CONNECTION));
 
     private static final ApiParameter<Boolean> LEASE =
-            ApiParameter.choice("lease", "Only leases; with false, only other sessions", List.of(true, false));
+            ApiParameter.choice("lease", "Only leases; if false, only other sessions", List.of(true, false));
 
     List<ApiRoute> routes() {
         return List.of(

@@ -78,7 +78,7 @@ public record CredentialFilter(
      */
     private Mono<Caller> authenticate(String credential, ServerWebExchange exchange) {
         if (!credential.startsWith(" ") || credential.isBlank()) {
-            return Mono.error(new BadCredentialsException("there is no token"));
+            return Mono.error(new BadCredentialsException("the token is missing"));
         }
         String token = credential.strip();
         InetAddress address = Caller.addressOf(exchange);
@@ -118,7 +118,7 @@ public record CredentialFilter(
 
     private Mono<Caller> byProvider(String token, ServerWebExchange exchange) {
         if (provider == null) {
-            return Mono.error(new BadCredentialsException("the token is nobody's"));
+            return Mono.error(new BadCredentialsException("the token is unknown"));
         }
         return withTimeout(provider, PROVIDER_TIMEOUT)
                 .authenticate(new BearerTokenAuthenticationToken(token))
@@ -137,7 +137,7 @@ public record CredentialFilter(
                 .timeout(
                         limit,
                         Mono.error(() ->
-                                new AuthenticationServiceException("no answer within " + limit.toSeconds() + " s")));
+                                new AuthenticationServiceException("no response within " + limit.toSeconds() + " s")));
     }
 
     /** Whether the token was checked and is invalid. */
@@ -152,14 +152,14 @@ public record CredentialFilter(
             listener.accept(HttpEvent.TOO_MANY_WRONG_TOKENS);
             return ApiProblem.of(
                     ProblemType.TOO_MANY_WRONG_TOKENS,
-                    "the token is unknown, and too many were wrong (flom.admin.max-wrong-tokens): for a minute, answers to tokens are delayed");
+                    "the token is unknown, and this address has sent too many wrong tokens (flom.admin.max-wrong-tokens): its requests with a token are delayed for a minute");
         }
         if (why instanceof AuthenticationServiceException) {
-            LOG.warn("the identity provider cannot check a token: {}", why.getMessage());
+            LOG.warn("the identity provider cannot verify a token: {}", why.getMessage());
             return ApiProblem.of(
-                    ProblemType.NO_IDENTITY_PROVIDER, "the identity provider cannot check the token now; try again");
+                    ProblemType.NO_IDENTITY_PROVIDER, "the identity provider cannot currently verify the token; try again");
         }
         listener.accept(HttpEvent.WRONG_TOKEN);
-        return ApiProblem.of(ProblemType.WRONG_TOKEN, "the token is nobody's, or is not valid now");
+        return ApiProblem.of(ProblemType.WRONG_TOKEN, "the token is unknown or not currently valid");
     }
 }

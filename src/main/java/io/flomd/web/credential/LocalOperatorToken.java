@@ -102,13 +102,13 @@ public final class LocalOperatorToken {
         try {
             write(httpPort);
             LOG.info(
-                    "to see and end locks run, on this host or in this container: flom --console{}",
+                    "to view and revoke locks, run on this host or in this container: flom --console{}",
                     httpPort == DEFAULT_PORT ? "" : " --show-url=http://127.0.0.1:" + httpPort);
             IN_ONE_HOUR.execute(this::renewAgain);
         } catch (IOException e) {
             LOG.warn(
-                    "flom --console and flom --release have no token of this service, because it cannot be written ({});"
-                            + " make /run/flomd or the temporary folder writable for its user, or name a folder in"
+                    "flom --console and flom --release have no token for this server, because the token file cannot be written ({});"
+                            + " make /run/flomd or the temporary directory writable by the server's user, or set"
                             + " flom.admin.token-directory",
                     e.getMessage());
         }
@@ -121,7 +121,7 @@ public final class LocalOperatorToken {
         try {
             renew();
         } catch (IOException e) {
-            LOG.warn("the token for flom --console and flom --release cannot be written again: {}", e.getMessage());
+            LOG.warn("cannot rewrite the token file for flom --console and flom --release: {}", e.getMessage());
         }
         IN_ONE_HOUR.execute(this::renewAgain);
     }

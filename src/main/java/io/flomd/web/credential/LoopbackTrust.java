@@ -68,7 +68,7 @@ public final class LoopbackTrust {
     private void warnOfProxy(@Nullable String sign) {
         if (sign != null && hasWarned.compareAndSet(false, true)) {
             LOG.warn(
-                    "an HTTP request from this host may come from a proxy: {}. Clients of a proxy on this host can see and take locks without a token. To end that, set flom.admin.trust-loopback=false",
+                    "an HTTP request from this host may come from a proxy: {}. Clients of a proxy on this host can see and take locks without a token. To prevent this, set flom.admin.trust-loopback=false",
                     sign);
         }
     }

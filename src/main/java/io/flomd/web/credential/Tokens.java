@@ -70,7 +70,7 @@ public record Tokens(List<Source> sources) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 
@@ -121,7 +121,7 @@ public record Tokens(List<Source> sources) {
          */
         static void warnOfQuotes(Role role, String token) {
             if (TextFileDecoder.isQuoted(token)) {
-                LOG.warn("the token of the {} has quotes around it, which are a part of it", role.word());
+                LOG.warn("the {} token is enclosed in quotes, which are treated as part of the token", role.word());
             }
         }
     }
@@ -175,13 +175,13 @@ public record Tokens(List<Source> sources) {
         }
 
         private String lastToken() {
-            LOG.warn("{} cannot be read now: the token of the {} is the one that was read last", path, role.word());
+            LOG.warn("cannot read {}: keeping the previous {} token", path, role.word());
             return token;
         }
 
         private void read(CompletableFuture<String> found) {
             String text = "";
-            String now = "one has 16 to 256 visible characters of ASCII";
+            String now = "a token must have 16 to 256 visible ASCII characters";
             try (InputStream in = Files.newInputStream(path)) {
                 byte[] bytes = in.readNBytes(MAX_FILE + 1);
                 String stripped = TextFileDecoder.of(bytes).strip();
@@ -203,9 +203,9 @@ public record Tokens(List<Source> sources) {
                 token = text;
                 problem = now;
                 if (text.isEmpty()) {
-                    LOG.warn("{} has no token of the {}: {}", path, role.word(), now);
+                    LOG.warn("{} contains no valid {} token: {}", path, role.word(), now);
                 } else {
-                    LOG.info("the token of the {} is that of {}", role.word(), path);
+                    LOG.info("loaded the {} token from {}", role.word(), path);
                     Tokens.Source.warnOfQuotes(role, text);
                 }
             }

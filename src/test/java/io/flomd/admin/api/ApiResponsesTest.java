@@ -452,10 +452,10 @@ class ApiResponsesTest {
             /resources?cursor=%00                 | cursor        | the value of next on the previous page
             /resources/x?cursor=MCB4              | cursor        | the value of next on the previous page
             /resources/!                          | name          | a resource name: name, name[total], a.b, /a/b, _s_name[n], _S_name[n] or _t_format[n]
-            /sessions/1                           | id            | the number of a node, a dash and a number, such as 0-17
+            /sessions/1                           | id            | a node number, a dash and a number, such as 0-17
             /locks/-1                             | token         | a whole number
             /locks/99999999999999999999           | token         | a whole number
-            /info?verbose=1                       | verbose       | no parameter
+            /info?verbose=1                       | verbose       | no parameters
             """)
     void listsAllowedValuesWhenParameterIsInvalid(String path, String parameter, String allowed) {
         JsonNode problem = ask("GET", path, 400);

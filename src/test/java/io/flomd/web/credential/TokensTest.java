@@ -127,8 +127,8 @@ class TokensTest {
                 .containsExactly(Role.OPERATOR);
         assertThat(output)
                 .contains(
-                        "the token of the reader has quotes around it",
-                        "the token of the operator has quotes around it")
+                        "the reader token is enclosed in quotes",
+                        "the operator token is enclosed in quotes")
                 .doesNotContain(FIRST);
     }
 
@@ -167,7 +167,7 @@ class TokensTest {
                 .isZero();
         assertThat(token.token().join()).isEqualTo(FIRST);
         assertThat(token.token()).isCompletedWithValue(FIRST);
-        assertThat(output.getOut().lines().filter(line -> line.contains("cannot be read now")))
+        assertThat(output.getOut().lines().filter(line -> line.contains("keeping the previous")))
                 .hasSize(1);
         Files.writeString(file, SECOND);
         Files.delete(file);
