@@ -245,9 +245,9 @@ class FlomServerTest {
     @ParameterizedTest
     @CsvSource({
         "bind(..) failed with error(-98): Die Adresse wird bereits verwendet, the port is in use",
-        "bind(..) failed with error(-13): Keine Berechtigung, no permission",
+        "bind(..) failed with error(-13): Keine Berechtigung, permission denied",
         "bind(..) failed with error(-99): Die angeforderte Adresse kann nicht zugewiesen werden, this host has no such",
-        "Permission denied, no permission"
+        "Permission denied, permission denied"
     })
     void recognizesBindFailureInAnySystemLanguage(String text, String reason) {
         assertThat(ListenException.reason(new IOException(text), "address", "port"))
