@@ -137,7 +137,7 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_QUIESCENT(
             "flom.cluster.quiescent", GAUGE, "1 if this node has paused its heartbeats because the cluster is idle"),
     CLUSTER_OPEN_NODES("flom.cluster.nodes.open", GAUGE, "Nodes that are currently allowed to serve clients"),
-    CLUSTER_LEVEL("flom.cluster.level", GAUGE, "table level at which the cluster runs"),
+    CLUSTER_LEVEL("flom.cluster.level", GAUGE, "Table level at which the cluster runs"),
     CLUSTER_TABLES(
             "flom.cluster.tables",
             GAUGE,
