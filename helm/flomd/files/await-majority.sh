@@ -58,7 +58,7 @@ while :; do
         spare) deadline=$min_seconds ;;
         doubtful) deadline=$((min_seconds + detection_seconds)) ;;
         needed)
-            [ -n "$waiting" ] || log "the majority needs this node; it stops when another one is back, or after $max_seconds s"
+            [ -n "$waiting" ] || log "the majority needs this node; it will stop when another node is back, or after $max_seconds s"
             waiting=yes tolerated_until=$((SECONDS + tolerance_seconds))
             deadline=$tolerated_until
             ;;
@@ -69,4 +69,4 @@ while :; do
     fi
     sleep 1
 done
-[ -z "$waiting" ] || log "this node stops after a wait of $SECONDS s"
+[ -z "$waiting" ] || log "stopping this node after waiting $SECONDS s"

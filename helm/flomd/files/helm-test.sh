@@ -32,21 +32,21 @@ if [ -n "$LOCK_PORT" ]; then
         fail "the lock was not granted, or granted twice"
 
     echo "taking it again, now that it is free"
-    lock -o 0 -- true || fail "the lock was not freed"
+    lock -o 0 -- true || fail "the lock was not released"
 fi
 
 if [ -n "$HEALTH_PORT" ]; then
     for group in liveness readiness; do
-        echo "asking for $group on $LOCK_HOST:$HEALTH_PORT"
+        echo "checking $group on $LOCK_HOST:$HEALTH_PORT"
         code=$(status "$HEALTH_PORT" "actuator/health/$group")
-        [ "$code" = 200 ] || fail "$group has status $code"
+        [ "$code" = 200 ] || fail "$group returned status $code"
     done
 fi
 
 if [ -n "$HTTP_PORT" ]; then
-    echo "asking for the lock view on $LOCK_HOST:$HTTP_PORT"
+    echo "checking the lock view on $LOCK_HOST:$HTTP_PORT"
     code=$(status "$HTTP_PORT" locks)
     # Without a token, other hosts must not see locks.
-    [ "$code" = 200 ] || [ "$code${HTTP_TOKEN-}" = 401 ] || fail "the lock view has status $code"
+    [ "$code" = 200 ] || [ "$code${HTTP_TOKEN-}" = 401 ] || fail "the lock view returned status $code"
 fi
 echo "flomd works"

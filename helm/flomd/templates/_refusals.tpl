@@ -9,19 +9,19 @@ flom.network.network-interface: set discovery.networkInterface instead
 flom.http.allowed-hosts: set allowedHosts instead
 server.port: set service.httpPort instead
 management.server.port: set service.managementPort instead
-management.server.base-path: the probes ask below /actuator
-management.endpoints.web.base-path: the probes ask below /actuator
-spring.webflux.base-path: the probes ask below /actuator
+management.server.base-path: the probes use paths under /actuator
+management.endpoints.web.base-path: the probes use paths under /actuator
+spring.webflux.base-path: the probes use paths under /actuator
 spring.main.web-application-type: the probes need HTTP
 spring.lifecycle.timeout-per-shutdown-phase: set terminationGracePeriodSeconds instead
 {{- if .Values.cluster.enabled }}
-flom.cluster.node: it is the name of the pod
+flom.cluster.node: the chart sets it to the pod's name
 flom.cluster.port: set cluster.port instead
-flom.cluster.data-directory: it is on the volume of the pod
+flom.cluster.data-directory: the chart puts it on the pod's volume
 {{- end }}
 {{- if include "flomd.tlsSecret" . }}
 {{- range list "certificate" "private-key" "ca-certificate" "bundle" }}
-flom.tls.{{ . }}: it is in the Secret of tls.existingSecret or tls.issuer
+flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tls.issuer
 {{- end }}
 {{- end }}
 {{- end -}}
@@ -29,51 +29,51 @@ flom.tls.{{ . }}: it is in the Secret of tls.existingSecret or tls.issuer
 {{/* Rejects contradictory values. The StatefulSet includes this template, so the check always runs. */}}
 {{- define "flomd.refusals" -}}
 {{- if not .Values.enabled -}}
-{{- fail "enabled: it is false, which has no effect here. Allowed: as the condition of a dependency, condition: flomd.enabled" -}}
+{{- fail "enabled: false has no effect here. Use it only in a parent chart's dependency, with condition: flomd.enabled" -}}
 {{- end -}}
 {{- $name := include "flomd.fullname" . -}}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $name) -}}
-{{- fail (printf "%s: a Service cannot have this name. Allowed: a letter, then letters, digits and -. Give the release another name, or set fullnameOverride" $name) -}}
+{{- fail (printf "%s: not a valid Service name. It must start with a letter and contain only letters, digits and -. Rename the release, or set fullnameOverride" $name) -}}
 {{- end -}}
 {{- range $value := list "commonLabels" "podLabels" -}}
   {{- range $key := list "app.kubernetes.io/component" "app.kubernetes.io/instance" "app.kubernetes.io/managed-by" "app.kubernetes.io/name" "helm.sh/chart" -}}
     {{- if hasKey (get $.Values $value) $key -}}
-      {{- fail (printf "%s: %s is a label of the chart, by which Services and Helm find its objects. Allowed: other labels" $value $key) -}}
+      {{- fail (printf "%s: %s is reserved, because Services and Helm use it to find the chart's objects. Use a different label" $value $key) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
 {{- if gt (int .Values.replicaCount) 1 -}}
-{{- fail (printf "replicaCount: %d pods are not possible: the lock table lives in the memory of one process, and two of them would grant the same lock twice. Allowed: 0, 1; for more, cluster.enabled" (int .Values.replicaCount)) -}}
+{{- fail (printf "replicaCount: cannot run %d pods: each would have its own lock table, so two could grant the same lock. Use 0 or 1, or set cluster.enabled" (int .Values.replicaCount)) -}}
 {{- end -}}
 {{- $spare := ternary (max 1 (div (int .Values.cluster.nodes) 2)) 1 .Values.cluster.enabled -}}
 {{- if gt (include "flomd.maxUnavailable" . | int) (int $spare) -}}
-{{- fail (printf "podDisruptionBudget.maxUnavailable: %s evicted pods would leave no majority. Allowed: up to %d" (include "flomd.maxUnavailable" .) $spare) -}}
+{{- fail (printf "podDisruptionBudget.maxUnavailable: evicting %s pods would leave no majority. The maximum is %d" (include "flomd.maxUnavailable" .) $spare) -}}
 {{- end -}}
 {{- $replaced := dig "rollingUpdate" "maxUnavailable" 1 .Values.updateStrategy | toString -}}
 {{- if and .Values.cluster.enabled (ne $replaced "1") -}}
-{{- fail (printf "updateStrategy.rollingUpdate.maxUnavailable: with %s, several nodes may stop together and leave no majority. Allowed: 1" $replaced) -}}
+{{- fail (printf "updateStrategy.rollingUpdate.maxUnavailable: with %s, several nodes may stop together and leave no majority. Set it to 1" $replaced) -}}
 {{- end -}}
 {{- include "flomd.refuseTwice" (dict "value" "extraEnv" "key" "name" "own" (include "flomd.env" .) "extra" .Values.extraEnv) -}}
 {{- include "flomd.refuseTwice" (dict "value" "extraVolumes" "key" "name" "own" (include "flomd.volumes" .) "extra" .Values.extraVolumes) -}}
 {{- include "flomd.refuseTwice" (dict "value" "extraVolumeMounts" "key" "mountPath" "own" (include "flomd.volumeMounts" .) "extra" .Values.extraVolumeMounts) -}}
 {{- if and .Values.networkPolicy.enabled (include "flomd.hostNetwork" .) -}}
-{{- fail "networkPolicy.enabled: a NetworkPolicy does not hold for a pod in its node's network (discovery.mode: hostNetwork); use the node's firewall" -}}
+{{- fail "networkPolicy.enabled: a NetworkPolicy does not apply to a pod that uses host networking (discovery.mode: hostNetwork); use the node's firewall" -}}
 {{- end -}}
 {{- if and .Values.ingress.enabled (not .Values.ingress.host) -}}
-{{- fail "ingress.host: it is empty. Allowed: a host name, such as locks.example.com" -}}
+{{- fail "ingress.host: must not be empty. Set it to a host name, such as locks.example.com" -}}
 {{- end -}}
 {{- $issued := and .Values.tls.issuer (not .Values.tls.existingSecret) -}}
 {{- range $key, $value := .Values.ingress.annotations -}}
 {{- $issued = or $issued (has $key (list "cert-manager.io/issuer" "cert-manager.io/cluster-issuer" "kubernetes.io/tls-acme")) -}}
 {{- end -}}
 {{- if and .Values.ingress.enabled $issued .Values.ingress.tlsSecret (eq .Values.ingress.tlsSecret (include "flomd.tlsSecret" .)) -}}
-{{- fail (printf "ingress.tlsSecret: %s is also the Secret of the certificate for the lock port (tls.issuer or tls.existingSecret), and one certificate would replace the other. Allowed: another name" .Values.ingress.tlsSecret) -}}
+{{- fail (printf "ingress.tlsSecret: %s is also the Secret of the certificate for the lock port (tls.issuer or tls.existingSecret), and one certificate would replace the other. Use a different name" .Values.ingress.tlsSecret) -}}
 {{- end -}}
 {{- if and .Values.ingress.enabled .Values.networkPolicy.enabled (not .Values.networkPolicy.adminFrom) -}}
-{{- fail "networkPolicy.adminFrom: it is empty, so that the controller of the ingress does not reach the service. Allowed: its pods, as in a NetworkPolicy's from" -}}
+{{- fail "networkPolicy.adminFrom: must not be empty, or the ingress controller cannot reach flomd. List the controller's pods, as in a NetworkPolicy's from field" -}}
 {{- end -}}
 {{- if lt (int .Values.terminationGracePeriodSeconds) (add 10 (int .Values.preStopSeconds)) -}}
-{{- fail (printf "terminationGracePeriodSeconds: %d leaves no time for stopping. Allowed: preStopSeconds (%d) + 10 at least" (int .Values.terminationGracePeriodSeconds) (int .Values.preStopSeconds)) -}}
+{{- fail (printf "terminationGracePeriodSeconds: %d leaves no time to shut down. It must be at least preStopSeconds (%d) + 10" (int .Values.terminationGracePeriodSeconds) (int .Values.preStopSeconds)) -}}
 {{- end -}}
 {{- $ports := dict -}}
 {{- if .Values.cluster.enabled -}}
@@ -82,21 +82,21 @@ flom.tls.{{ . }}: it is in the Secret of tls.existingSecret or tls.issuer
 {{- range $key := list "lockPort" "httpPort" "managementPort" -}}
   {{- $port := int (get $.Values.service $key) -}}
   {{- if and (gt $port 0) (hasKey $ports (toString $port)) -}}
-    {{- fail (printf "service.%s: %d is the port of %s already" $key $port (get $ports (toString $port))) -}}
+    {{- fail (printf "service.%s: port %d is already used by %s" $key $port (get $ports (toString $port))) -}}
   {{- end -}}
   {{- $_ := set $ports (toString $port) (printf "service.%s" $key) -}}
 {{- end -}}
 {{- if and (gt (int .Values.service.nodePort) 0) (eq .Values.service.type "ClusterIP") -}}
-{{- fail "service.nodePort: there is no such port with service.type ClusterIP. Allowed: 0, or the type NodePort or LoadBalancer" -}}
+{{- fail "service.nodePort: cannot be used with service.type ClusterIP. Set it to 0, or use the type NodePort or LoadBalancer" -}}
 {{- end -}}
 {{- if and (or .Values.service.loadBalancerClass .Values.service.loadBalancerSourceRanges) (ne .Values.service.type "LoadBalancer") -}}
-{{- fail (printf "service.loadBalancerClass, service.loadBalancerSourceRanges: there is no load balancer with service.type %s. Allowed: the type LoadBalancer" .Values.service.type) -}}
+{{- fail (printf "service.loadBalancerClass, service.loadBalancerSourceRanges: cannot be used with service.type %s. Use the type LoadBalancer" .Values.service.type) -}}
 {{- end -}}
 {{- $secrets := dict -}}
 {{- include "flomd.secrets" (dict "root" . "into" $secrets) -}}
 {{- range $name, $text := $secrets.tokens -}}
   {{- if and $text $.Values.tokens.existingSecret -}}
-    {{- fail (printf "config.flom.admin.%s: not with tokens.existingSecret; put it into that Secret, and set %s-file to /etc/flomd/tokens/KEY" $name $name) -}}
+    {{- fail (printf "config.flom.admin.%s: cannot be combined with tokens.existingSecret; put the token in that Secret, and set %s-file to /etc/flomd/tokens/KEY" $name $name) -}}
   {{- end -}}
 {{- end -}}
 {{- $settings := dict -}}
@@ -104,23 +104,23 @@ flom.tls.{{ . }}: it is in the Secret of tls.existingSecret or tls.issuer
 {{- range $path, $instead := include "flomd.decided" . | fromYaml -}}
   {{- $name := include "flomd.plain" $path -}}
   {{- if hasKey $settings $name -}}
-    {{- fail (printf "config.%s: not here; %s" $path $instead) -}}
+    {{- fail (printf "config.%s: cannot be set here; %s" $path $instead) -}}
   {{- end -}}
   {{- range $.Values.extraEnv -}}
     {{- if eq (include "flomd.plain" .name) (replace "." "" $name) -}}
-      {{- fail (printf "extraEnv: %s: not here; %s" .name $instead) -}}
+      {{- fail (printf "extraEnv: %s: cannot be set here; %s" .name $instead) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
 {{- $drain := get $settings "flom.server.draintimeout" | default "0s" | toString -}}
 {{- $allowed := include "flomd.drainTime" . -}}
 {{- if gt (include "flomd.seconds" $drain | float64) (include "flomd.seconds" $allowed | float64) -}}
-{{- fail (printf "config.flom.server.drain-timeout: Kubernetes kills the pod before %s are over. Allowed: up to %s, which is terminationGracePeriodSeconds (%d) - preStopSeconds (%d) - 10" $drain $allowed (int .Values.terminationGracePeriodSeconds) (int .Values.preStopSeconds)) -}}
+{{- fail (printf "config.flom.server.drain-timeout: Kubernetes would kill the pod before %s have elapsed. The maximum is %s, which is terminationGracePeriodSeconds (%d) - preStopSeconds (%d) - 10" $drain $allowed (int .Values.terminationGracePeriodSeconds) (int .Values.preStopSeconds)) -}}
 {{- end -}}
 {{- $prefix := ternary "management.server.ssl" "server.ssl" (eq (include "flomd.metersPort" .) "management") -}}
 {{- $clients := default (get $settings "server.ssl.clientauth") (get $settings (printf "%s.clientauth" $prefix)) | toString | lower -}}
 {{- if and (eq $clients "need") (eq (include "flomd.scheme" (list . (include "flomd.metersPort" .))) "HTTPS") -}}
-{{- fail "config.server.ssl.client-auth: with need the probes of Kubernetes are refused, which have no certificate. Allowed: want, or service.managementPort with config.management.server.ssl.enabled: false" -}}
+{{- fail "config.server.ssl.client-auth: need would reject the Kubernetes probes, which have no client certificate. Use want, or set service.managementPort with config.management.server.ssl.enabled: false" -}}
 {{- end -}}
 {{- end -}}
 
@@ -133,7 +133,7 @@ flom.tls.{{ . }}: it is in the Secret of tls.existingSecret or tls.issuer
 {{- range .extra -}}
 {{- $name := get . $.key | trimSuffix "/" -}}
 {{- if has $name $there -}}
-{{- fail (printf "%s: %s is there already. Allowed: another %s" $.value $name $.key) -}}
+{{- fail (printf "%s: %s is already in use. Choose a different %s" $.value $name $.key) -}}
 {{- end -}}
 {{- $there = append $there $name -}}
 {{- end -}}

@@ -29,7 +29,7 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
   {{- end -}}
   {{- if and $ofRelease (not $updated) -}}
     {{- $command := printf "kubectl -n %s delete %s %s --cascade=foreground" $.Release.Namespace (lower $kind) $old.metadata.name -}}
-    {{- fail (printf "the %s %s of this release is there, and cannot become the StatefulSet %s of these values. Both would grant the same locks. End it first, and with it all locks of its clients: %s" $kind $old.metadata.name $name $command) -}}
+    {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. Delete it first, which releases all of its clients' locks: %s" $kind $old.metadata.name $name $command) -}}
   {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -40,11 +40,11 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
 {{- $values := .root.Values -}}
 {{- $size := .claim.resources.requests.storage -}}
 {{- if ne (include "flomd.mebibytes" $size) (include "flomd.mebibytes" $values.cluster.storage) -}}
-  {{- fail (printf "cluster.storage: Kubernetes does not change the volumes of a StatefulSet from %s to %s. The runbook FlomdDiskNearFull has the commands that do" $size $values.cluster.storage) -}}
+  {{- fail (printf "cluster.storage: Kubernetes cannot resize the volumes of a StatefulSet from %s to %s. To resize them, follow the runbook FlomdDiskNearFull" $size $values.cluster.storage) -}}
 {{- end -}}
 {{- $class := default $values.global.storageClass $values.cluster.storageClass -}}
 {{- if ne (get .claim "storageClassName") $class -}}
-  {{- fail (printf "cluster.storageClass: Kubernetes does not change the storage class of a StatefulSet to %q. Allowed: %q" $class (get .claim "storageClassName")) -}}
+  {{- fail (printf "cluster.storageClass: Kubernetes cannot change the storage class of a StatefulSet to %q. Keep %q" $class (get .claim "storageClassName")) -}}
 {{- end -}}
 {{- end -}}
 
@@ -88,6 +88,6 @@ Argument: (dict "root" $ "replicas" CURRENT).
 {{- $strategy := $.Values.updateStrategy -}}
 {{- $isReplaced := and (eq $strategy.type "RollingUpdate") (ge $highest (dig "rollingUpdate" "partition" 0 $strategy | int)) -}}
 {{- if and $isReplaced $ignored (ge $ready $majority) (le (sub $nodes (len $ignored)) $majority) -}}
-  {{- fail (printf "this upgrade would stop %s-%d, which the majority of the %d nodes needs, because these pods are not ready: %s. Repair them first. If they need this upgrade, run it with --set updateStrategy.type=OnDelete, delete them, and run it with --set updateStrategy.type=RollingUpdate when they are ready" $name $highest $nodes (join ", " $ignored)) -}}
+  {{- fail (printf "this upgrade would stop %s-%d and leave the %d nodes without a majority, because these pods are not ready: %s. Repair them first. If they need this upgrade, run it with --set updateStrategy.type=OnDelete, delete them, and run it again with --set updateStrategy.type=RollingUpdate when they are ready" $name $highest $nodes (join ", " $ignored)) -}}
 {{- end -}}
 {{- end -}}

@@ -2,7 +2,7 @@
 {{- range .Values.extraObjects }}
 {{- $object := tpl (ternary . (toYaml .) (kindIs "string" .)) $ | fromYaml }}
 {{- if not (and $object.apiVersion $object.kind) }}
-{{- fail (printf "extraObjects: %s is no object of Kubernetes. Allowed: one with apiVersion and kind" (toJson .)) }}
+{{- fail (printf "extraObjects: %s is not a Kubernetes object. Each entry needs apiVersion and kind" (toJson .)) }}
 {{- end }}
 ---
 {{ toYaml $object }}

@@ -52,12 +52,12 @@ public record ClusterSettings(
         String name = MemberIds.nameOf(node);
         if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
             throw new IllegalArgumentException(
-                    "the name of a node has 1 to " + MAX_NAME_LENGTH + " characters, not " + name.length());
+                    "a node name must have 1 to " + MAX_NAME_LENGTH + " characters, not " + name.length());
         }
         if (renewInterval.toMillis() < 1 || lease.compareTo(renewInterval.multipliedBy(RENEWALS_IN_LEASE)) < 0) {
             throw new IllegalArgumentException("a lease of " + lease.toMillis() + " ms is shorter than "
                     + RENEWALS_IN_LEASE + " renewals of " + renewInterval.toMillis()
-                    + " ms: a few that are lost would cost all clients their locks");
+                    + " ms: a few missed renewals would cost all clients their locks");
         }
     }
 

@@ -94,13 +94,14 @@ final class ClusterState {
      */
     static ClusterState restore(Iterator<byte[]> segments, Listener listener) {
         if (!segments.hasNext()) {
-            throw new IllegalArgumentException("a snapshot is empty");
+            throw new IllegalArgumentException("the snapshot is empty");
         }
         SnapshotReader in = Segment.body(segments.next(), 0, VERSION);
         String title = in.readText();
         int version = in.readInt();
         if (!title.equals(TITLE) || (version != VERSION && version != VERSION_1)) {
-            throw in.damaged("a snapshot of a cluster of version " + version + ", this release reads up to " + VERSION);
+            throw in.damaged("the cluster snapshot has version " + version + ", but this release supports versions up"
+                    + " to " + VERSION);
         }
         ClusterState table = new ClusterState(listener);
         if (version == VERSION) {
@@ -476,8 +477,8 @@ final class ClusterState {
         private static final long serialVersionUID = 1L;
 
         LaterReleaseException(int level, String release) {
-            super("the cluster is at level " + level + " since a node of flomd " + release
-                    + " has led it, and this release knows levels up to " + LockTable.NEWEST_LEVEL
+            super("the cluster is at level " + level + " because a node running flomd " + release + " has been its"
+                    + " leader, but this release supports levels up to " + LockTable.NEWEST_LEVEL
                     + "; start this node with flomd " + release + " or a later release");
         }
     }

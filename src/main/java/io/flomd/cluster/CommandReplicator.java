@@ -213,7 +213,7 @@ final class CommandReplicator {
         try {
             isUrgent = MessageValidator.isUrgent(message);
         } catch (IllegalArgumentException e) {
-            LOG.warn("ignored an invalid message of another node: {}", e.getMessage());
+            LOG.warn("ignored an invalid message from another node: {}", e.getMessage());
             return;
         }
         enqueue(message, isUrgent);

@@ -81,7 +81,7 @@ final class ConsistencyCheck {
             Set<String> equal = new HashSet<>(digests.keySet());
             equal.removeIf(name -> !one.equals(digests.get(name)));
             if (own != null && !own.equals(one) && equal.size() > members.size() / 2) {
-                return "its lock table is another one than that of " + String.join(", ", new TreeSet<>(equal));
+                return "its lock table differs from that of " + String.join(", ", new TreeSet<>(equal));
             }
         }
         return null;

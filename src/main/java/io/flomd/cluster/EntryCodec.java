@@ -57,7 +57,8 @@ final class EntryCodec {
     static Head readHead(SnapshotReader in) {
         int version = in.readInt();
         if (version != VERSION && version != VERSION_1) {
-            throw new IllegalArgumentException("an entry of version " + version + ", this release reads up to "
+            throw new IllegalArgumentException("a log entry has version " + version + ", but this release supports"
+                    + " versions up to "
                     + VERSION + ": a later release must have written it");
         }
         long term = in.readLong();
@@ -71,6 +72,6 @@ final class EntryCodec {
         if (CommandCodec.read(in, wallMicros) instanceof LockCommand.Configure settings) {
             return new TermStart(leaseMicros, settings);
         }
-        throw in.damaged("a term begins with settings");
+        throw in.damaged("a term must begin with settings");
     }
 }

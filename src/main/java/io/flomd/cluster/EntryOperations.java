@@ -194,7 +194,7 @@ final class EntryOperations {
                 case DIGEST -> handler.onDigest(in.readInt(), in.readLong(), in.readLong());
                 case BAR_NODE -> handler.onBarNode(in.readText(), in.readText());
                 case RECOVER -> handler.onRecover(in.readLong());
-                default -> throw in.damaged("no part of an entry has kind " + kind);
+                default -> throw in.damaged("unknown entry part kind " + kind);
             }
         }
         return hasOthers;

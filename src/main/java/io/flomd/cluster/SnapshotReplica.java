@@ -215,7 +215,7 @@ final class SnapshotReplica {
             synchronized (SnapshotReplica.this) {
                 if (snapshot != this) {
                     throw new IllegalStateException(
-                            "the snapshot took too long, another one was begun, or this node is stopping");
+                            "the snapshot took too long, another one was started, or this node is stopping");
                 }
                 if (segments == null) {
                     segments = table.segments();
@@ -244,7 +244,7 @@ final class SnapshotReplica {
             try {
                 digest = MessageDigest.getInstance("SHA-256");
             } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-256", e);
+                throw new IllegalStateException("SHA-256 is not available", e);
             }
         }
 

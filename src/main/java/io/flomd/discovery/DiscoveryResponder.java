@@ -117,7 +117,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
             throw e;
         }
         socket = opened;
-        log.info("Discovery answers on UDP port {}, multicast group {}", status.port(), settings.group());
+        log.info("Discovery is listening on UDP port {}, multicast group {}", status.port(), settings.group());
     }
 
     private InetAddress groupAddress() {
@@ -125,7 +125,8 @@ public final class DiscoveryResponder implements SmartLifecycle {
         if (address == null || !address.isMulticastAddress()) {
             throw new DiscoveryException(
                     "flom.daemon.multicast-address = " + settings.group()
-                            + ": not a multicast address. Allowed is an address of 224.0.0.0 to 239.255.255.255 or of ff00::/8");
+                            + ": not a multicast address. Use an address from 224.0.0.0 to 239.255.255.255, or in"
+                            + " ff00::/8");
         }
         return address;
     }
@@ -169,16 +170,16 @@ public final class DiscoveryResponder implements SmartLifecycle {
                 : "flom.network.network-interface = " + only + ": " + settings.group() + " cannot be joined on it";
         String reason = refusal == null ? "" : " (" + refusal + ")";
         throw new DiscoveryException(subject + reason
-                + ". Allowed is an interface that is up and has an address of the group's family; up are "
+                + ". The interface must be up and have an address of the group's family; interfaces that are up: "
                 + host.names() + hint());
     }
 
     private String hint() {
         boolean isIpv6 = groupAddress() instanceof Inet6Address;
         return host.lacks(isIpv6)
-                ? ". This host has no address of "
-                        + (isIpv6 ? "IPv6: name a group as 239.255.0.1" : "IPv4: name a group as ff08::1")
-                        + ", or switch discovery off (flom.discovery.enabled=false)"
+                ? ". This host has no " + (isIpv6 ? "IPv6 address: use a group such as 239.255.0.1" : "IPv4 address:"
+                        + " use a group such as ff08::1")
+                        + ", or disable discovery (flom.discovery.enabled=false)"
                 : "";
     }
 

@@ -61,7 +61,7 @@ record DiscoverySocket(EventLoopGroup loop, DatagramChannel channel) {
             throw new DiscoveryException(
                     "flom.daemon.multicast-port = " + port + ": cannot listen on UDP " + wildcard + ": "
                             + textOf(cause)
-                            + ". Allowed is a port that no other program holds for itself, or 0",
+                            + ". Use a port that no other program has bound exclusively, or 0",
                     cause);
         }
         return new DiscoverySocket(loop, (DatagramChannel) bound.channel());

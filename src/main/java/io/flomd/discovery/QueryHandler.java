@@ -208,7 +208,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
         } else if (cause instanceof Error) {
             onFatalError.accept(cause);
         } else {
-            log.error("A discovery query was not dealt with", cause);
+            log.error("Failed to handle a discovery query", cause);
             listener.datagram(Outcome.FAILED);
         }
     }

@@ -138,7 +138,7 @@ public final class DeadlockDetector implements EngineObserver, AutoCloseable {
             try {
                 pauseNanos = candidates.check(begun);
             } catch (RuntimeException e) {
-                LOG.error("the search for deadlocks failed; clients are not affected", e);
+                LOG.error("deadlock detection failed; clients are not affected", e);
             }
             pause(pauseNanos, System.nanoTime() - begun);
         }

@@ -61,7 +61,7 @@ public final class EngineObservers implements EngineObserver {
     }
 
     private void drop(int index, RuntimeException failure) {
-        LOG.error("{} failed and is not notified any more; clients are not affected", observers[index], failure);
+        LOG.error("{} failed and will no longer be notified; clients are not affected", observers[index], failure);
         observers[index] = (command, effects) -> {};
     }
 }

@@ -21,10 +21,10 @@ public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold) {
      */
     public static @Nullable String allowedKeep(long keepMillis, long holdMillis, ResourceName name) {
         if (holdMillis > 0 && keepMillis > holdMillis) {
-            return "at most " + holdMillis + " ms, the time of hold";
+            return "at most " + holdMillis + " ms (the hold time)";
         }
         return keepMillis > 0 && !LeaseCommand.Acquire.canKeep(name)
-                ? "nothing for sets, sequences and timestamps"
+                ? "0 for sets, sequences and timestamps"
                 : null;
     }
 }

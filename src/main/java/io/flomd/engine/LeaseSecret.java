@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseSecret {
     public static final String FORM = "[A-Za-z0-9_-]{22,64}";
     /** Describes {@link #FORM} in error messages. */
-    public static final String ALLOWED = "22 to 64 letters, digits, _ or -, as of a random UUID";
+    public static final String ALLOWED = "22 to 64 letters, digits, _ or -, such as a random UUID";
 
     private static final Pattern SECRETS = Pattern.compile(FORM);
 
@@ -48,7 +48,7 @@ public final class LeaseSecret {
                     MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.US_ASCII)));
             return new LeaseKey(hash.getLong(), hash.getLong());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

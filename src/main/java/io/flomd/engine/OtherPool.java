@@ -54,6 +54,6 @@ public final class OtherPool {
 
     public static String about(ResourceName pool) {
         return "'" + BoundedText.of(pool.text(), MAX_NAME_LENGTH)
-                + "' is held, too, and is another pool: both hand out all of their units";
+                + "' is also in use and is a separate pool: each pool grants all of its own units";
     }
 }

@@ -53,7 +53,7 @@ public final class Certificates {
                 .map(type -> from.chooseEngineServerAlias(type, null, null))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no certificate with a key"));
+                .orElseThrow(() -> new IllegalArgumentException("no certificate with a private key was found"));
         keys.updateIdentityCredentials(from.getCertificateChain(alias), from.getPrivateKey(alias));
     }
 
@@ -66,7 +66,7 @@ public final class Certificates {
                 .filter(type::isInstance)
                 .map(type::cast)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no " + type.getSimpleName()));
+                .orElseThrow(() -> new IllegalArgumentException("no " + type.getSimpleName() + " was found"));
     }
 
     private static final class Trust extends NodeTrust {
@@ -96,7 +96,7 @@ public final class Certificates {
             Set<String> found = names.apply(chain[0]);
             if (found.stream().noneMatch(nodes::contains)) {
                 throw new CertificateException(
-                        "the certificate of the other node names " + found + ", and none of the nodes " + nodes);
+                        "the peer's certificate is issued to " + found + ", which matches none of the nodes " + nodes);
             }
         }
 

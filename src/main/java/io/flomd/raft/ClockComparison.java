@@ -94,10 +94,11 @@ record ClockComparison(int members, Map<String, Long> differences) {
             return null;
         }
         long differenceMicros = ofMember - medianMicros();
-        return name + " does not lead: its time is " + Math.round(Math.abs(differenceMicros) / 1e3) / 1e3 + " s "
-                + (differenceMicros > 0 ? "ahead of" : "behind") + " the median of the members, and allowed are "
-                + tolerance.toMillis() / 1e3 + " s (flom.cluster.max-clock-difference). Set the clock of its host, and"
-                + " restart it";
+        return name + " cannot be the leader: its clock is " + Math.round(Math.abs(differenceMicros) / 1e3) / 1e3
+                + " s "
+                + (differenceMicros > 0 ? "ahead of" : "behind") + " the median of the members, and the limit is "
+                + tolerance.toMillis() / 1e3 + " s (flom.cluster.max-clock-difference). Correct its host's clock and"
+                + " restart the node";
     }
 
     /** Returns the microseconds by which this node's clock is ahead of the median of all clocks. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterBootstrap {
 
     static final String EXISTS =
-            "the cluster exists, and the disk of this node is empty; an administrator has to add it";
+            "the cluster already exists, but this node's data directory is empty; an administrator must add the node";
 
     private ClusterBootstrap() {}
 
@@ -84,25 +84,27 @@ final class ClusterBootstrap {
             return EXISTS;
         }
         if (!self.bootstrap()) {
-            return "the disk of this node is empty, and flom.cluster.bootstrap is false; an administrator has to add it";
+            return "this node's data directory is empty and flom.cluster.bootstrap is false; an administrator must"
+                    + " add the node";
         }
         if (self.settings().size() % 2 == 0) {
             return "flom.cluster.members has " + self.settings().size()
-                    + " nodes, and a new cluster needs 1, 3, 5 or 7,"
-                    + " because one more than an odd number survives no more failures";
+                    + " nodes, but a new cluster needs 1, 3, 5 or 7, because an even number adds no fault tolerance";
         }
         for (NodeHandshake answer : answers) {
             String name = answer.record().node();
             if (!answer.supportsMemberIds()) {
-                return name + " is of flomd " + answer.release().name()
+                return name + " runs flomd " + answer.release().name()
                         + "; start all nodes of a new cluster with flomd "
                         + self.release().name();
             } else if (answer.record().hasSeenCluster()) {
-                return name + " has heard from an existing cluster; to form a new one, empty its data directory again";
+                return name + " has been contacted by an existing cluster; to form a new one, empty its data"
+                        + " directory again";
             } else if (!answer.bootstrap()) {
-                return "flom.cluster.bootstrap is false at " + name;
+                return "flom.cluster.bootstrap is false on " + name;
             } else if (!answer.settings().equals(self.settings())) {
-                return "flom.cluster.members is " + self.settings() + " here, and " + answer.settings() + " at " + name;
+                return "flom.cluster.members is " + self.settings() + " on this node, but " + answer.settings()
+                        + " on " + name;
             }
         }
         return null;

@@ -44,14 +44,14 @@ final class ClusterRecovery {
         UUID cluster = own.cluster();
         if (own.state() != NodeRecord.State.MEMBER || cluster == null) {
             directory.deleteRecoveryRequest();
-            throw refusal("it has no log to continue with");
+            throw refusal("it has no log to recover from");
         }
         log = directory.logOf(cluster);
         LogFolder folder = new LogFolder(log);
         voters = folder.voters();
         if (voters.size() > 1) {
             directory.deleteRecoveryRequest();
-            LOG.warn("{} counts for this start only, and is deleted", DataDirectory.RECOVERY_REQUEST);
+            LOG.warn("deleting {}, which applies to this start only", DataDirectory.RECOVERY_REQUEST);
         }
         NodeAddress survivor = new NodeAddress(DataDirectory.newId(settings.node()), settings.address());
         recovered = own.recovered(survivor, UUID.randomUUID(), folder.term());
@@ -87,7 +87,7 @@ final class ClusterRecovery {
         directory.deleteRecoveryRequest();
         node.openLog(recovered);
         LOG.warn(
-                "this node, {}, continues as the only member; the cluster is {} from now on",
+                "this node, {}, continues as the only member; the new cluster ID is {}",
                 id(),
                 recovered.cluster());
     }
@@ -96,23 +96,24 @@ final class ClusterRecovery {
         for (NodeAddress other : MembershipProbe.others(settings, voters)) {
             NodeHandshake answer = membership.tryHandshake(other.address());
             if (answer == null) {
-                LOG.info("{} does not answer", other);
+                LOG.info("{} is not responding", other);
             } else if (answer.isMemberWith(membership.record())) {
-                throw refusal(other + " still runs with the log of the cluster; stop that node first");
+                throw refusal(other + " is still running with the cluster's log; stop that node first");
             } else if (answer.record().state() == NodeRecord.State.MEMBER) {
                 throw refusal(
-                        other + " runs in another cluster, " + answer.record().cluster()
-                                + "; if that node has continued alone, empty this node's directory and add it there");
+                        other + " is running in another cluster, " + answer.record().cluster()
+                                + "; if the cluster was recovered on that node, empty this node's data directory and"
+                                + " add it to that cluster");
             }
         }
     }
 
     private StartRefusedException refusal(String why) {
         Path request = directory.root().resolve(DataDirectory.RECOVERY_REQUEST);
-        return new StartRefusedException(request + " asks this node to continue alone, and " + why
+        return new StartRefusedException(request + " requests a recovery with this node as the only member, but " + why
                 + (Files.exists(request)
-                        ? ". The file stays, because this node is the only voter of its log"
-                        : ". The file is deleted; create it again for another attempt"));
+                        ? ". The file was kept, because this node is the only voter in its log"
+                        : ". The file was deleted; create it again to retry"));
     }
 
     /**

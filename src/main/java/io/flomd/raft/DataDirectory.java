@@ -71,9 +71,10 @@ final class DataDirectory implements AutoCloseable {
             // During a recovery, the node name in the directory may differ from the configured one, so that any node's
             // backup can be restored on any node. The recovery assigns a new member id.
             if (!record.node().equals(settings.node()) && !isRecoveryRequested) {
-                throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it is of the node "
-                        + record.node() + ", and this is " + settings.node() + " (flom.cluster.node). To restore a"
-                        + " backup, give it to one node only, with an empty file " + RECOVERY_REQUEST + " in it");
+                throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it belongs to node "
+                        + record.node() + ", but this node is " + settings.node() + " (flom.cluster.node). To restore"
+                        + " a backup, copy it to one node only and create an empty file named " + RECOVERY_REQUEST
+                        + " in it");
             }
             DataDirectory directory = new DataDirectory(root, lockFile, record, isRecoveryRequested);
             directory.checkLog();
@@ -98,7 +99,7 @@ final class DataDirectory implements AutoCloseable {
         }
         file.close();
         throw new StartRefusedException("flom.cluster.data-directory = " + root
-                + ": another process uses it; each node needs a directory of its own");
+                + ": another process is using it; each node needs its own directory");
     }
 
     private static NodeRecord read(Path root, NodeSettings settings) throws IOException {
@@ -110,8 +111,9 @@ final class DataDirectory implements AutoCloseable {
                         .sorted()
                         .toList();
                 if (!others.isEmpty()) {
-                    throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it has " + others
-                            + ", which are not of flomd; allowed is an empty directory, or that of this node");
+                    throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it contains "
+                            + others + ", which flomd did not create; use an empty directory or this node's data"
+                            + " directory");
                 }
             }
             return NodeRecord.empty(newId(settings.node()));
@@ -120,9 +122,10 @@ final class DataDirectory implements AutoCloseable {
             return NodeRecord.of(Files.readAllBytes(file));
         } catch (NodeRecord.LaterFormatException e) {
             throw new StartRefusedException(
-                    "flom.cluster.data-directory = " + root + ": of the file " + RECORD + ", " + e.getMessage());
+                    "flom.cluster.data-directory = " + root + ": cannot read the file '" + RECORD + "': "
+                            + e.getMessage());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new DamagedFileException(file, 0, "it does not say who this node is: " + e.getMessage());
+            throw new DamagedFileException(file, 0, "it does not identify this node: " + e.getMessage());
         }
     }
 

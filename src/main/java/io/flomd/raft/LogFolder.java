@@ -57,7 +57,8 @@ record LogFolder(Path path) {
     }
 
     private static StartRefusedException missing(String what) {
-        return new StartRefusedException(what + ", although this node has had a log: files are missing. Copy the whole"
+        return new StartRefusedException(what + ", although this node previously had a log: files are missing. Copy"
+                + " the whole"
                 + " data directory again, or empty it and add this node to the cluster again");
     }
 
@@ -80,7 +81,8 @@ record LogFolder(Path path) {
     static void deleteUnused(Path parent) throws IOException {
         for (Path log : children(parent)) {
             if (!new LogFolder(log).isEmpty()) {
-                throw new StartRefusedException(log + " has a log, although the file node says that this node has none:"
+                throw new StartRefusedException(log + " contains a log, although the file 'node' says that this node"
+                        + " has none:"
                         + " files are missing or mixed up. Copy the whole data directory again, or empty it");
             }
             FileUtils.deleteFully(log);

@@ -44,7 +44,7 @@ final class LogRecovery {
             int next = LogRecord.end(content, at);
             if (next < 0) {
                 if (!mayBeTorn || !TornRecord.isTorn(content, at, end)) {
-                    throw new DamagedFileException(file, at, "a record of the log has another checksum");
+                    throw new DamagedFileException(file, at, "checksum mismatch in a log record");
                 }
                 truncate(file, at, end);
                 return;
@@ -62,12 +62,12 @@ final class LogRecovery {
         content.get(0, found);
         int same = Arrays.mismatch(found, HEADER);
         if (same >= 0 && (same < found.length || end > found.length || !mayBeTorn)) {
-            throw new DamagedFileException(file, 0, "it does not begin as a file of the log does");
+            throw new DamagedFileException(file, 0, "invalid log file header");
         }
     }
 
     private static void truncate(Path file, int from, int end) throws IOException {
-        LOG.warn("{} ends with an incomplete record at offset {}, which is removed", file, from);
+        LOG.warn("{} ends with an incomplete record at offset {}; truncating it", file, from);
         ByteBuffer zeros = ByteBuffer.allocate(end - from);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             while (zeros.hasRemaining()) {

@@ -105,7 +105,7 @@ final class MemberClocks implements AutoCloseable {
                 new Round(current).begin();
             }
         } catch (RuntimeException e) {
-            LOG.warn("the clocks of the members cannot be compared", e);
+            LOG.warn("cannot compare the members' clocks", e);
         }
     }
 
@@ -171,7 +171,7 @@ final class MemberClocks implements AutoCloseable {
         if (problem != null && !isClockWrong) {
             LOG.warn("{}", problem);
         } else if (problem == null && isClockWrong) {
-            LOG.info("this node may lead again: its time is that of the other members");
+            LOG.info("this node can be the leader again: its clock agrees with the other members");
         }
         isClockWrong = problem != null;
     }

@@ -89,7 +89,7 @@ final class MembershipChanges {
     void make(List<String> change) throws IOException, RefusedChangeException {
         String name = change.get(1);
         if (!lock.tryLock()) {
-            throw new RefusedChangeException("another change is under way, which may take up to "
+            throw new RefusedChangeException("another change is in progress and may take up to "
                     + ClusterAdmin.CHANGE_LIMIT.toMinutes() + " minutes");
         }
         try {
@@ -101,7 +101,7 @@ final class MembershipChanges {
                 case ADD -> add(division, new NodeAddress(name, change.get(2)));
                 case REMOVE -> remove(division, member(division, name), change.get(2));
                 case LEAD -> lead(division, member(division, name));
-                default -> throw new RefusedChangeException("the node that leads does not know this change: " + change);
+                default -> throw new RefusedChangeException("the leader does not support this change: " + change);
             }
         } finally {
             lock.unlock();
@@ -158,7 +158,7 @@ final class MembershipChanges {
             remove(division, voter, removal);
         }
         throw new RefusedChangeException(
-                added.name() + " was removed by " + removal + "; its data directory has to be empty");
+                added.name() + " was removed by " + removal + "; empty its data directory first");
     }
 
     /** Removes the voter that has the same name as the new node, if there is one. */
@@ -178,7 +178,7 @@ final class MembershipChanges {
         // The timeout is long because the node's disk may be slow. The link's keepalive detects a dead node sooner.
         byte[] joined = links.to(added.address()).call(NodeMessages.JOIN, own.bytes(), ClusterAdmin.CHANGE_LIMIT);
         if (!membership.isFrom(id, NodeHandshake.of(joined))) {
-            throw new RefusedChangeException(added + " has another data directory by now; ask again");
+            throw new RefusedChangeException(added + " now has a different data directory; try again");
         }
     }
 
@@ -186,7 +186,7 @@ final class MembershipChanges {
         try {
             return membership.handshake(added.address()).join();
         } catch (CompletionException e) {
-            throw new RefusedChangeException(added + " does not answer: " + NodeLink.reason(e));
+            throw new RefusedChangeException(added + " is not responding: " + NodeLink.reason(e));
         }
     }
 
@@ -194,8 +194,9 @@ final class MembershipChanges {
             throws RefusedChangeException {
         NodeSettings.Release release = answer.release();
         if (release.level() < own.level()) {
-            throw new RefusedChangeException(added + " is of flomd " + release.name() + ", which knows levels up to "
-                    + release.level() + ", and the cluster is at level " + own.level() + "; start it with flomd "
+            throw new RefusedChangeException(added + " runs flomd " + release.name() + ", which supports levels up"
+                    + " to " + release.level() + ", but the cluster is at level " + own.level() + "; start it with"
+                    + " flomd "
                     + own.release().name());
         }
         NodeRecord found = answer.record();
@@ -203,12 +204,12 @@ final class MembershipChanges {
             throw new RefusedChangeException("the node at " + added.address() + " is " + found.node());
         }
         if (!found.hasLog() && MemberIds.isBareName(found.id())) {
-            throw new RefusedChangeException(added + " has no member id of its own; start it with flomd "
+            throw new RefusedChangeException(added + " has no member ID of its own; start it with flomd "
                     + own.release().name() + " and an empty data directory");
         }
         if (found.state() != NodeRecord.State.REMOVED && found.hasLog() && !answer.isMemberWith(own.record())) {
             throw new RefusedChangeException(
-                    added.name() + " belongs to another cluster; its data directory has to be empty");
+                    added.name() + " belongs to another cluster; empty its data directory first");
         }
     }
 
@@ -220,8 +221,8 @@ final class MembershipChanges {
         if (own.bootstrap() && own.settings().size() == 1) {
             throw new RefusedChangeException(
                     "flom.cluster.members of " + own.record().node()
-                            + " names only that node, so with an empty disk it could bootstrap a second cluster;"
-                            + " give it the new list, restart it, and ask again");
+                            + " lists only that node, so with an empty disk it could bootstrap a second cluster; give"
+                            + " it the new list, restart it, and try again");
         }
     }
 
@@ -234,10 +235,10 @@ final class MembershipChanges {
         if (!node.addresses().of(voter).equals(found.address())) {
             if (locate(division, voter) != null) {
                 throw new RefusedChangeException(
-                        found.name() + " runs at " + voter.getAddress() + ", too; stop it there first");
+                        found.name() + " is also running at " + voter.getAddress() + "; stop it there first");
             }
         } else if (voter.getAddress().equals(found.address())) {
-            throw new RefusedChangeException(found.name() + " is a member already");
+            throw new RefusedChangeException(found.name() + " is already a member");
         }
     }
 
@@ -265,7 +266,7 @@ final class MembershipChanges {
                 if (!change.isDone()) {
                     node.stepDown(division, TRANSFER_TIMEOUT.toMillis());
                     throw new RefusedChangeException(
-                            added + " was lost while it received the log; start it, and ask again");
+                            added + " became unreachable while receiving the log; start it and try again");
                 }
             }
         }
@@ -306,7 +307,7 @@ final class MembershipChanges {
         List<RaftPeer> remaining = others(division, voter.getId());
         if (voter.getId().equals(division.getId())) {
             if (membership.leaving().isEmpty()) {
-                throw new RefusedChangeException(name + " leads; have another node lead first");
+                throw new RefusedChangeException(name + " is the leader; transfer leadership to another node first");
             }
             // This node was elected leader after its own removal had been interrupted. Transfer leadership, so that the
             // next leader can complete the removal.
@@ -329,7 +330,7 @@ final class MembershipChanges {
         if (quorum.await(division, List.of(next), 1).isEmpty()) {
             // The successor is not responding, so do not attempt the transfer. If the transfer request fails
             // immediately, Ratis 3.3.0 refuses all entries until another node is elected.
-            throw new RefusedChangeException(nameOf(next) + " does not follow the leader");
+            throw new RefusedChangeException(nameOf(next) + " is not following the leader");
         }
         node.transfer(division, next.getId(), TRANSFER_TIMEOUT.toMillis());
     }
@@ -357,7 +358,7 @@ final class MembershipChanges {
                     node.transfer(division, RaftPeerId.valueOf(member), QUICK_TRANSFER_TIMEOUT.toMillis());
                     return;
                 } catch (IOException e) {
-                    LOG.info("{} does not take the lead: {}", member, NodeLink.reason(e));
+                    LOG.info("cannot transfer leadership to {}: {}", member, NodeLink.reason(e));
                 }
             }
         } finally {

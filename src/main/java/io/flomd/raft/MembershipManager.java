@@ -130,10 +130,10 @@ final class MembershipManager {
      */
     synchronized NodeHandshake join(NodeHandshake leader) {
         if (!leader.supportsMemberIds()) {
-            throw new IllegalStateException(leader.record().node() + " leads with flomd "
+            throw new IllegalStateException(leader.record().node() + " is the leader and runs flomd "
                     + leader.release().name()
-                    + ", which cannot add a node of flomd " + settings.release().name()
-                    + "; make an upgraded node the leader, and ask again");
+                    + ", which cannot add a node running flomd " + settings.release().name()
+                    + "; make an upgraded node the leader and try again");
         }
         if (!record().hasLog()) {
             update(own -> own.record().joined(leader.record()));

@@ -49,7 +49,8 @@ final class MembershipProbe {
     private static final Duration REMOVAL_NOTICE_TIMEOUT = Duration.ofSeconds(30);
 
     private static final String EARLIER =
-            " is of a release that cannot share a log with this one. This node stays away and has changed nothing: stop all nodes, and start them all with flomd ";
+            " runs a release whose log is incompatible with this one. This node has not joined and has changed"
+                    + " nothing: stop all nodes, then start them all with flomd ";
 
     private final NodeSettings settings;
     private final NodeLinks links;
@@ -58,7 +59,7 @@ final class MembershipProbe {
     private final FatalErrorHandler fatalErrors;
     private final long startNanos = System.nanoTime();
 
-    private volatile @Nullable String problem = "it has not met the other nodes yet";
+    private volatile @Nullable String problem = "this node has not contacted the other nodes yet";
     private volatile boolean isFirstRoundDone;
 
     /** The {@link System#nanoTime} at which Ratis closed the log on its own, or null while the log is open. */
@@ -114,10 +115,10 @@ final class MembershipProbe {
         }
         String leaving = membership.leaving();
         if (!leaving.isEmpty()) {
-            return "this node is being removed by " + leaving + "; if that was interrupted, repeat the DELETE";
+            return "this node is being removed by " + leaving + "; if that was interrupted, repeat the DELETE request";
         }
         if (own.state() == State.MEMBER && !node.isVoter()) {
-            return "this node has no vote yet; if adding it was interrupted, an administrator has to add it again";
+            return "this node is not a voter yet; if adding it was interrupted, an administrator must add it again";
         }
         return own.state() == State.MEMBER && node.leader() != null ? null : problem;
     }
@@ -133,7 +134,8 @@ final class MembershipProbe {
                     }
                     if (closed != null && !mayStillLearnOfRemoval(closed)) {
                         fatalErrors.onFatalError(
-                                "the log", new IllegalStateException("Ratis has closed it; its own log says why"));
+                                "the log", new IllegalStateException("Ratis closed the Raft log; see its log messages"
+                                        + " for the cause"));
                         return;
                     }
                 }
@@ -146,7 +148,7 @@ final class MembershipProbe {
             // Calls to other nodes are expected to fail during a shutdown, so report the failure only if this node is
             // not shutting down.
             if (!links.awaitClose(Duration.ZERO)) {
-                fatalErrors.onFatalError("the calls to other nodes", e);
+                fatalErrors.onFatalError("communication with other nodes", e);
             }
         }
     }
@@ -177,7 +179,7 @@ final class MembershipProbe {
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
                     incompatible = call.getKey() + EARLIER + settings.release().name();
                 }
-                missing = call.getKey() + " does not answer: " + NodeLink.reason(e);
+                missing = call.getKey() + " is not responding: " + NodeLink.reason(e);
             }
         }
         updateRecord(answers, incompatible != null);
@@ -242,7 +244,7 @@ final class MembershipProbe {
 
     private void report(@Nullable String now) {
         if (now != null && !now.equals(problem)) {
-            LOG.warn("this node does not take part in its cluster yet: {}", now);
+            LOG.warn("this node is not participating in its cluster yet: {}", now);
         }
         problem = now;
     }
@@ -261,24 +263,25 @@ final class MembershipProbe {
             NodeRecord other = answer.record();
             if (own.state() != State.MEMBER
                     && answer.level() > settings.release().level()) {
-                return "the cluster is at level " + answer.level() + ", and this release knows levels up to "
+                return "the cluster is at level " + answer.level() + ", but this release supports levels up to "
                         + settings.release().level() + "; start this node with flomd "
                         + answer.release().name();
             }
             if (own.hasLog() && other.state() == State.MEMBER && !answer.isMemberWith(own)) {
                 return other.node() + " belongs to another cluster, " + other.cluster() + ", and this node to "
-                        + own.cluster() + "; one of them has a foreign data directory";
+                        + own.cluster() + "; one of them has the wrong data directory";
             }
         }
         if (own.state() == State.MEMBER) {
             return null;
         }
         if (own.state() == State.EARLIER) {
-            return missing == null ? "more than half of the nodes have to be started with this release" : missing;
+            return missing == null ? "a majority of the nodes must be started with this release" : missing;
         }
         String obstacle = ClusterBootstrap.obstacle(self, answers);
         if (obstacle == null && isWaitingAlone()) {
-            return "it waits " + SOLE_FOUNDER_WAIT.toSeconds() + " s for calls of a cluster that it may belong to";
+            return "this node is waiting " + SOLE_FOUNDER_WAIT.toSeconds() + " s in case an existing cluster contacts"
+                    + " it";
         }
         return obstacle == null ? missing : obstacle;
     }

@@ -38,7 +38,8 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
             }
             pause(
                     startNanos,
-                    MemberIds.nameOf(id) + " stays: " + (state.isEmpty() ? "it does not end its clients" : state));
+                    MemberIds.nameOf(id) + " was not removed: " + (state.isEmpty() ? "it has not disconnected its"
+                            + " clients" : state));
         }
     }
 
@@ -63,7 +64,7 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
         }
         if (System.nanoTime() - startNanos >= limit.toNanos()) {
             throw new RefusedChangeException(
-                    state + ", after " + limit.toSeconds() + " s; it takes no new ones, and can be removed later");
+                    state + " after " + limit.toSeconds() + " s; it accepts no new clients and can be removed later");
         }
         if (links.awaitClose(PAUSE)) {
             throw new RefusedChangeException("this node is shutting down");

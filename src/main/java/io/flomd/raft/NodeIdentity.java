@@ -44,7 +44,7 @@ public record NodeIdentity(X509ExtendedKeyManager keys, X509ExtendedTrustManager
                     .sessionTimeout(SESSION_SECONDS)
                     .build();
         } catch (javax.net.ssl.SSLException e) {
-            throw new IllegalStateException("this Java cannot do TLS 1.3", e);
+            throw new IllegalStateException("this Java runtime does not support TLS 1.3", e);
         }
     }
 }

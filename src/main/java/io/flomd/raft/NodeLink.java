@@ -258,7 +258,7 @@ final class NodeLink implements AutoCloseable {
 
         @Override
         public void onCompleted() {
-            onError(new IllegalStateException("the other node has ended the stream"));
+            onError(new IllegalStateException("the peer closed the stream"));
         }
     }
 }

@@ -52,7 +52,7 @@ record NodeRecord(
     NodeRecord {
         founders = List.copyOf(founders);
         if ((state == State.NEW) != (cluster == null)) {
-            throw new IllegalArgumentException(state + " with the cluster " + cluster);
+            throw new IllegalArgumentException(state + " is inconsistent with cluster ID " + cluster);
         }
     }
 
@@ -76,8 +76,8 @@ record NodeRecord(
         private static final long serialVersionUID = 1L;
 
         private LaterFormatException(String format) {
-            super("its format is " + format + ", and this release knows up to " + FORMAT
-                    + ": a later release has written it");
+            super("a later release wrote it in format " + format + ", but this release supports formats up to "
+                    + FORMAT);
         }
     }
 
@@ -178,7 +178,7 @@ record NodeRecord(
         if (!List.of(FORMAT, FORMAT_2, FORMAT_1).contains(format)) {
             throw format.matches("[1-9]\\d{0,8}")
                     ? new LaterFormatException(format)
-                    : new IllegalArgumentException("it has no format");
+                    : new IllegalArgumentException("the format version is missing");
         }
         State state = State.valueOf(values.getProperty("state", ""));
         boolean isEarlier = format.equals(FORMAT_1) && state == State.MEMBER;

@@ -41,7 +41,7 @@ public record NodeSettings(
     public NodeSettings {
         members = members.stream().sorted().toList();
         if (members.stream().noneMatch(member -> member.name().equals(node))) {
-            throw new IllegalArgumentException(node + " is none of " + members);
+            throw new IllegalArgumentException(node + " is not one of " + members);
         }
     }
 

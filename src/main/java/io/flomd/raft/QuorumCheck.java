@@ -30,7 +30,8 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
             throws RefusedChangeException {
         List<String> absent = missingForMajority(leader, remaining);
         if (!absent.isEmpty()) {
-            throw new RefusedChangeException(removed + " stays: without it the others have no majority, because "
+            throw new RefusedChangeException(removed + " was not removed: the remaining nodes would have no majority,"
+                    + " because "
                     + describe(absent, "start, replace or remove"));
         }
         absent = missingForMajority(leader, List.copyOf(leader.getRaftConf().getCurrentPeers()));
@@ -38,7 +39,7 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
             // A majority of the current voters is not active, so the cluster can commit neither this removal nor any
             // other change.
             throw new RefusedChangeException(
-                    removed + " stays: the cluster has no majority, because " + describe(absent, "start"));
+                    removed + " was not removed: the cluster has no majority, because " + describe(absent, "start"));
         }
     }
 
@@ -58,8 +59,8 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
 
     private static String describe(List<String> absent, String remedy) {
         return absent.size() == 1
-                ? absent.get(0) + " does not follow the leader; " + remedy + " that node first"
-                : String.join(", ", absent) + " do not follow the leader; " + remedy + " those nodes first";
+                ? absent.get(0) + " is not following the leader; " + remedy + " that node first"
+                : String.join(", ", absent) + " are not following the leader; " + remedy + " those nodes first";
     }
 
     /** Waits until {@code enough} of the voters are active or the timeout expires, and returns the active ones. */

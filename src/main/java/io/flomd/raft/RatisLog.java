@@ -241,8 +241,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             socket.setReuseAddress(true);
             socket.bind(address);
         } catch (IOException e) {
-            throw new StartRefusedException("the port for other nodes, " + port + " at "
-                    + (host == null ? "every address" : host) + ", cannot be listened on: " + e.getMessage());
+            throw new StartRefusedException("cannot listen on cluster port " + port + " at " + (host == null ? "all"
+                    + " addresses" : host) + ": " + e.getMessage());
         }
     }
 
@@ -252,7 +252,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             // Refuse an oversized entry before it reaches Ratis, because Ratis would make this node step down as the
             // leader.
             return CompletableFuture.failedFuture(new IllegalArgumentException("an entry of " + entry.length
-                    + " bytes is too long; allowed are " + RatisSettings.MAX_ENTRY_BYTES));
+                    + " bytes is too long; the limit is " + RatisSettings.MAX_ENTRY_BYTES));
         }
         Running current = running;
         return current == null
@@ -265,7 +265,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         Running current = running;
         RaftPeer leader = current == null ? null : current.node.leader();
         if (current == null || leader == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("no node leads"));
+            return CompletableFuture.failedFuture(new IllegalStateException("the cluster has no leader"));
         }
         if (isSelf(leader)) {
             current.machine.onMessage(message);
@@ -330,7 +330,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     public @Nullable String problem() {
         String problem = requireRunning().probe.problem();
         return problem == null && status().leader() == null
-                ? "no node leads: more than half of the members have to run, and to reach each other"
+                ? "the cluster has no leader: a majority of the members must be running and able to reach each other"
                 : problem;
     }
 
@@ -387,7 +387,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     private static void checkNoSpaces(String word) throws RefusedChangeException {
         if (word.contains(SEPARATOR)) {
             throw new RefusedChangeException(
-                    "'" + word + "' has a blank, which names and addresses of nodes must not have");
+                    "'" + word + "' contains a space, which is not allowed in node names and addresses");
         }
     }
 
@@ -395,7 +395,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         checkNoSpaces(name);
         String what = String.join(SEPARATOR, kind, name, more);
         if (requireRunning().node.leader() == null) {
-            throw new RefusedChangeException("no node leads, so nothing can be changed");
+            throw new RefusedChangeException("the cluster has no leader, so it cannot be changed");
         }
         long endNanos = System.nanoTime() + LEADER_CHANGE_TIMEOUT.toNanos();
         String problem;
@@ -422,7 +422,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                     : Utf8.decode(links.to(node.addresses().of(leader))
                             .call(NodeMessages.CHANGE, Utf8.encode(what), CHANGE_TIMEOUT));
         } catch (RuntimeException e) {
-            return "it failed: " + NodeLink.reason(e);
+            return "the change failed: " + NodeLink.reason(e);
         }
     }
 
@@ -438,7 +438,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         } catch (RefusedChangeException e) {
             return NodeLink.reason(e);
         } catch (IOException | RuntimeException e) {
-            return "it failed: " + NodeLink.reason(e);
+            return "the change failed: " + NodeLink.reason(e);
         } finally {
             independent.detach(previous);
         }

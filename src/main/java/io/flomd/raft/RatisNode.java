@@ -362,7 +362,7 @@ final class RatisNode implements AutoCloseable {
                     try {
                         log.close();
                     } catch (IOException e) {
-                        LOG.warn("the log was not closed in order", e);
+                        LOG.warn("the Raft log did not close cleanly", e);
                     }
                 },
                 "flom-closing-log");
@@ -374,7 +374,7 @@ final class RatisNode implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (closing.isAlive()) {
-            LOG.warn("the log did not close within {} s and is abandoned", limit.toSeconds());
+            LOG.warn("the Raft log did not close within {} s; abandoning it", limit.toSeconds());
         }
     }
 
@@ -389,7 +389,7 @@ final class RatisNode implements AutoCloseable {
 
         @Override
         public void uncaughtException(Thread thread, Throwable failure) {
-            fatalErrors.onFatalError("the log's thread " + thread.getName(), failure);
+            fatalErrors.onFatalError("the Raft log thread " + thread.getName(), failure);
         }
     }
 }

@@ -60,7 +60,7 @@ final class RatisStateMachine extends BaseStateMachine {
             Runnable onClosedByRatis) {
         this.machine = machine;
         this.leadership = new SynchronizationContext(
-                (thread, failure) -> fatalErrors.onFatalError("the change of the leader", failure));
+                (thread, failure) -> fatalErrors.onFatalError("the leader change", failure));
         this.snapshots = snapshots;
         this.fatalErrors = fatalErrors;
         this.onElected = onElected;
@@ -103,7 +103,7 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             restore();
         } catch (IOException | RuntimeException e) {
-            fatalErrors.onFatalError("the snapshot of another node", e);
+            fatalErrors.onFatalError("installing a snapshot from another node", e);
             throw e;
         }
         getLifeCycle().transition(LifeCycle.State.STARTING);

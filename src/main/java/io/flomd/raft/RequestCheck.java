@@ -75,7 +75,7 @@ record RequestCheck(
             if (MemberIds.nameOf(addressee).equals(MemberIds.nameOf(node))) {
                 onPredecessorCalled.run();
             }
-            return "this is the node " + node + ", not " + addressee;
+            return "this is node " + node + ", not " + addressee;
         }
         RaftServer.Division current = division.get();
         // Skip the check for an outdated disk while this node is being added, because the other nodes may still
@@ -88,8 +88,8 @@ record RequestCheck(
             if (log.isOpened() && known.getServer().getId().toStringUtf8().equals(node)) {
                 long last = Math.max(log.getNextIndex() - 1, log.getLastCommittedIndex());
                 if (known.getCommitIndex() > last) {
-                    String problem = "it is an old copy: the other nodes know that " + node + " had entry "
-                            + known.getCommitIndex() + ", and its log ends with entry " + last;
+                    String problem = "it is an outdated copy: the other nodes know that " + node + " had entry "
+                            + known.getCommitIndex() + ", but its log ends with entry " + last;
                     onStaleCopy.accept(problem);
                     return problem;
                 }

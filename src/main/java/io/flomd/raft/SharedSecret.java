@@ -85,7 +85,7 @@ public final class SharedSecret {
             own.updateIdentityCredentials(new X509Certificate[] {certificate}, keys.getPrivate());
             return new NodeIdentity(own, shared.new Trust());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java lacks a standard algorithm: " + e.getMessage(), e);
+            throw new IllegalStateException("this Java runtime lacks a standard algorithm: " + e.getMessage(), e);
         }
     }
 
@@ -111,11 +111,11 @@ public final class SharedSecret {
                 chain[0].verify(chain[0].getPublicKey());
                 expected = hmac(chain[0].getPublicKey());
             } catch (GeneralSecurityException e) {
-                throw new CertificateException("the certificate of the other node is not what a secret makes", e);
+                throw new CertificateException("the peer's certificate was not generated from a cluster secret", e);
             }
             if (!MessageDigest.isEqual(expected, chain[0].getSerialNumber().toByteArray())) {
                 warn(chain[0]);
-                throw new CertificateException("the other node has another secret (flom.cluster.secret)");
+                throw new CertificateException("the peer has a different secret (flom.cluster.secret)");
             }
         }
 
@@ -129,7 +129,8 @@ public final class SharedSecret {
             if (now - next >= 0 && nextWarning.compareAndSet(next, now + WARNING_PAUSE_NANOS)) {
                 Matcher node = NAME.matcher(other.getSubjectX500Principal().getName());
                 LOG.warn(
-                        "{} has another secret (flom.cluster.secret) and is refused. After a change of the secret, restart all nodes together",
+                        "{} has a different secret (flom.cluster.secret) and was refused. After changing the secret,"
+                                + " restart all nodes together",
                         node.matches() ? node.group(1) : "another node");
             }
         }

@@ -48,16 +48,16 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
             long magic = in.readLong();
             if (magic != MAGIC) {
                 throw (magic ^ MAGIC) >>> Byte.SIZE == 0 && (magic & 0xFF) > VERSION
-                        ? new StartRefusedException(file + " is a snapshot of a later release, in version "
-                                + (magic & 0xFF) + " of the format; this release reads version " + VERSION
+                        ? new StartRefusedException(file + " was written by a later release in snapshot format"
+                                + " version " + (magic & 0xFF) + "; this release reads version " + VERSION
                                 + ". Start the later release again")
-                        : new DamagedFileException(file, 0, "it does not begin as a snapshot does");
+                        : new DamagedFileException(file, 0, "invalid snapshot header");
             }
             offset = Long.BYTES;
             readLength();
         } catch (IOException e) {
             in.close();
-            throw e instanceof EOFException ? new DamagedFileException(file, 0, "it ends within its first bytes") : e;
+            throw e instanceof EOFException ? new DamagedFileException(file, 0, "the header is truncated") : e;
         }
     }
 
@@ -82,7 +82,7 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
                 new SnapshotFile(file, new DigestInputStream(Files.newInputStream(file), digest))) {
             segments.forEachRemaining(segment -> {});
             if (segments.in.read() >= 0) {
-                throw new DamagedFileException(file, segments.offset, "something follows its end");
+                throw new DamagedFileException(file, segments.offset, "unexpected data after the end of the snapshot");
             }
             return MD5Hash.newInstance(digest.digest());
         } catch (UncheckedIOException e) {
@@ -91,7 +91,7 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
             if (stored == null || stored.equals(digest(file))) {
                 throw e;
             }
-            throw new DamagedFileException(file, 0, "it does not have the digest that was stored with it");
+            throw new DamagedFileException(file, 0, "its contents do not match the stored digest");
         }
     }
 
@@ -154,13 +154,13 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
             byte[] segment = in.readNBytes(nextLength);
             if (segment.length < nextLength || checksum(segment) != expected) {
                 throw new DamagedFileException(
-                        file, offset, "a segment of " + nextLength + " bytes has another checksum");
+                        file, offset, "checksum mismatch in a segment of " + nextLength + " bytes");
             }
             offset += 2L * Integer.BYTES + segment.length;
             readLength();
             return segment;
         } catch (EOFException e) {
-            throw new UncheckedIOException(new DamagedFileException(file, offset, "the rest is missing"));
+            throw new UncheckedIOException(new DamagedFileException(file, offset, "the file is truncated"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -169,7 +169,7 @@ final class SnapshotFile implements Iterator<byte[]>, AutoCloseable {
     private void readLength() throws IOException {
         nextLength = in.readInt();
         if (nextLength < 0 || nextLength > MAX_SEGMENT_BYTES) {
-            throw new DamagedFileException(file, offset, "a segment cannot have " + nextLength + " bytes");
+            throw new DamagedFileException(file, offset, "invalid segment length of " + nextLength + " bytes");
         }
     }
 

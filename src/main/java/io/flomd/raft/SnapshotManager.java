@@ -124,10 +124,10 @@ final class SnapshotManager implements AutoCloseable {
             MD5Hash digest = SnapshotFile.write(draft, segments, () -> generation != startGeneration);
             finish(at, draft, digest, startGeneration);
         } catch (IllegalStateException e) {
-            LOG.warn("a snapshot is abandoned, and another one will be written: {}", e.getMessage());
+            LOG.warn("abandoned a snapshot and will write another one: {}", e.getMessage());
             isWriting = false;
         } catch (Throwable failure) {
-            fatalErrors.onFatalError("the writing of a snapshot", failure);
+            fatalErrors.onFatalError("writing a snapshot", failure);
         }
     }
 
@@ -140,7 +140,7 @@ final class SnapshotManager implements AutoCloseable {
         }
         SingleFileSnapshotInfo older = folder.getLatestSnapshot();
         recordFileStatistics(folder.add(at, draft, digest));
-        LOG.info("a snapshot of {} bytes is on disk, with everything up to entry {}", lastBytes, at.getIndex());
+        LOG.info("saved a snapshot of {} bytes, up to entry {}", lastBytes, at.getIndex());
         purgeable = older == null ? NONE : older.getIndex();
         isWriting = false;
     }

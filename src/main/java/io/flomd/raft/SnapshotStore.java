@@ -132,11 +132,12 @@ final class SnapshotStore implements StateMachineStorage {
             if (!reaches(entries, next, termIndex(files.get(0)).getIndex())) {
                 throw damage;
             }
-            LOG.error("{}. Nothing is lost, because the log has what is in it. Look at the disk", damage.getMessage());
+            LOG.error("{}. No data was lost, because the log still contains its entries. Check the disk",
+                    damage.getMessage());
         } else if (!entries.isEmpty() && entries.get(0).first() > next) {
             throw new StartRefusedException(
-                    log + " begins with entry " + entries.get(0).first() + ", and " + folder
-                            + " has no snapshot with what was before: files are missing");
+                    log + " begins with entry " + entries.get(0).first() + ", but " + folder + " has no snapshot of"
+                            + " the earlier entries: files are missing");
         }
     }
 

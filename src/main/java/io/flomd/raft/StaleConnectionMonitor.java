@@ -103,7 +103,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
             if (watch.isShutdown()) {
                 return;
             }
-            LOG.warn("the connections to other nodes cannot be checked", e);
+            LOG.warn("cannot check the connections to other nodes", e);
         }
     }
 
@@ -127,7 +127,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
             }
         }
         if (!moved.isEmpty() && ratis.move(division, voters)) {
-            LOG.info("members have other addresses from now on: {}", moved);
+            LOG.info("member addresses have changed: {}", moved);
         }
     }
 
@@ -209,7 +209,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
 
         private void connect(RaftPeer node, String address) {
             if (!membership.record().id().equals(node.getId().toString())) {
-                LOG.info("{} answers at {}, and Ratis hears nothing from it: connecting again", node.getId(), address);
+                LOG.info("{} responds at {}, but Ratis receives nothing from it; reconnecting", node.getId(), address);
             }
             nextProbeNanos = System.nanoTime() + pauses * silence.toNanos();
             pauses = Math.min(2 * pauses, MAX_PAUSES);

@@ -45,10 +45,10 @@ public record AcquireOptions(
     /** @throws IllegalArgumentException if a number is out of range, or if a label is empty or too long */
     public AcquireOptions {
         if (priority < 0 || priority > MAX_PRIORITY) {
-            throw new IllegalArgumentException("priority " + priority + " is not 0 to " + MAX_PRIORITY);
+            throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + MAX_PRIORITY);
         }
         if (waitedMillis < 0) {
-            throw new IllegalArgumentException("waited " + waitedMillis + " ms is negative");
+            throw new IllegalArgumentException("the wait time of " + waitedMillis + " ms is negative");
         }
         checkLabel("group", group);
         checkLabel("element", element);
@@ -58,7 +58,7 @@ public record AcquireOptions(
     static void checkLabel(String what, @Nullable String label) {
         if (label != null && (label.isEmpty() || label.length() > MAX_LABEL_LENGTH)) {
             throw new IllegalArgumentException(
-                    what + " '" + label + "' does not have 1 to " + MAX_LABEL_LENGTH + " characters");
+                    what + " '" + label + "' must have 1 to " + MAX_LABEL_LENGTH + " characters");
         }
     }
 

@@ -95,7 +95,7 @@ public final class CommandCodec {
     private static LockCommand read(SnapshotReader in, LongUnaryOperator time) {
         int version = in.readByte();
         if (version != VERSION) {
-            throw in.damaged("a command of version " + version + ", this reads " + VERSION);
+            throw in.damaged("a command has version " + version + ", but this release supports version " + VERSION);
         }
         int kind = in.readByte();
         return switch (kind) {
@@ -143,7 +143,7 @@ public final class CommandCodec {
                 new LeaseCommand.Release(in.readKey(), in.readLong(), readTime(in, time), in.readBoolean());
             case END_LEASE -> new LeaseCommand.End(in.readKey(), readTime(in, time));
             case RETIRE_LEASE -> new LeaseCommand.Retire(in.readKey(), readTime(in, time));
-            default -> throw in.damaged("no command has kind " + kind);
+            default -> throw in.damaged("unknown command kind " + kind);
         };
     }
 

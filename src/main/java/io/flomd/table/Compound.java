@@ -26,10 +26,10 @@ public record Compound(List<RequestPart> parts, List<Long> beside, boolean downg
     public Compound {
         if (parts.isEmpty() || parts.size() > MAX_PARTS) {
             throw new IllegalArgumentException(
-                    "a request has " + parts.size() + " locks, allowed are 1 to " + MAX_PARTS);
+                    "a request has " + parts.size() + " locks, but must have 1 to " + MAX_PARTS);
         } else if (beside.size() > MAX_BESIDE) {
             throw new IllegalArgumentException(
-                    "a request names " + beside.size() + " locks beside it, allowed are up to " + MAX_BESIDE);
+                    "a request names " + beside.size() + " locks beside it, but the limit is " + MAX_BESIDE);
         }
         List<RequestPart> sorted = new ArrayList<>(parts);
         sorted.sort(Comparator.comparing(RequestPart::resource, ResourceName.ACQUISITION_ORDER));

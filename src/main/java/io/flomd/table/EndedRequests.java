@@ -187,7 +187,7 @@ final class EndedRequests {
         forgotten = in.readLong();
         int count = in.readCount();
         if (forgotten < 0 || count > REMEMBERED) {
-            throw in.damaged("no lease has forgotten request " + forgotten + " and remembers " + count);
+            throw in.damaged("a lease cannot have forgotten request " + forgotten + " and remember " + count);
         }
         for (int left = count; left > 0; left--) {
             add(in.readLong(), in.readEnd());

@@ -32,7 +32,7 @@ public final class LockLimits {
     static LockLimits of(long... numbers) {
         if (numbers.length > ALL.length) {
             throw new IllegalArgumentException(
-                    "there are " + numbers.length + " limits of the table, this release knows " + ALL.length);
+                    "the table has " + numbers.length + " limits, but this release supports " + ALL.length);
         }
         LockLimits limits = INITIAL;
         for (int i = 0; i < numbers.length; i++) {
@@ -65,7 +65,7 @@ public final class LockLimits {
     public LockLimits with(TableLimit limit, long number) {
         if (number < limit.min() || number > limit.max()) {
             throw new IllegalArgumentException(
-                    limit.key() + " " + number + " is not allowed: it is " + limit.min() + " to " + limit.max());
+                    limit.key() + " " + number + " must be between " + limit.min() + " and " + limit.max());
         }
         long[] changed = numbers.clone();
         changed[limit.ordinal()] = number;

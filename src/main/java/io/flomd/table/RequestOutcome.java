@@ -46,7 +46,7 @@ record RequestOutcome(LeaseStatus status, @Nullable Refusal refusal, long keptUn
                 yield refused(refusal);
             }
             case OPENED, RENEWED, NO_LEASE, LEASE_OVER, WAITING, HELD, OTHER_REQUEST, UNKNOWN, FORGOTTEN ->
-                throw new IllegalArgumentException("no request ends as " + status);
+                throw new IllegalArgumentException("a request cannot end with status " + status);
         };
     }
 

@@ -20,11 +20,11 @@ public final class Segment {
     public static int lengthOf(byte[] header) {
         if (header.length < HEADER_BYTES) {
             throw new IllegalArgumentException(
-                    "a snapshot is cut: " + header.length + " bytes are too short for a segment");
+                    "the snapshot is truncated: " + header.length + " bytes are too short for a segment");
         }
         int body = readInt(header, 0);
         if (body < 0 || body > Integer.MAX_VALUE - HEADER_BYTES) {
-            throw new IllegalArgumentException("a snapshot is damaged: a segment of " + body + " bytes");
+            throw new IllegalArgumentException("the snapshot is damaged: invalid segment length of " + body + " bytes");
         }
         return HEADER_BYTES + body;
     }
@@ -45,14 +45,14 @@ public final class Segment {
      */
     public static SnapshotReader body(byte[] segment, long number, int version) {
         if (lengthOf(segment) != segment.length || readInt(segment, 4) != checksum(segment, HEADER_BYTES)) {
-            throw new IllegalArgumentException("a snapshot is cut or damaged in segment " + number);
+            throw new IllegalArgumentException("the snapshot is truncated or damaged in segment " + number);
         }
         byte[] body = new byte[segment.length - HEADER_BYTES];
         System.arraycopy(segment, HEADER_BYTES, body, 0, body.length);
         SnapshotReader in = new SnapshotReader(body, version);
         long found = in.readLong();
         if (found != number) {
-            throw new IllegalArgumentException("a snapshot lacks segment " + number + ": here is " + found);
+            throw new IllegalArgumentException("the snapshot lacks segment " + number + ": found segment " + found);
         }
         return in;
     }

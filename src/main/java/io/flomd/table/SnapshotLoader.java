@@ -50,7 +50,7 @@ final class SnapshotLoader {
 
     static LockTable of(Iterator<byte[]> segments) {
         if (!segments.hasNext()) {
-            throw new IllegalArgumentException("a snapshot is empty");
+            throw new IllegalArgumentException("the snapshot is empty");
         }
         byte[] first = segments.next();
         int version = readVersion(Segment.body(first, 0, TableSnapshot.VERSION));
@@ -59,12 +59,12 @@ final class SnapshotLoader {
         loader.readRecords(head);
         for (long number = 1; segments.hasNext(); number++) {
             if (loader.ended) {
-                throw new IllegalArgumentException("a snapshot continues after its end");
+                throw new IllegalArgumentException("the snapshot continues after its end");
             }
             loader.readRecords(Segment.body(segments.next(), number, version));
         }
         if (!loader.ended) {
-            throw new IllegalArgumentException("a snapshot is cut after a segment");
+            throw new IllegalArgumentException("the snapshot is truncated after a segment");
         }
         return loader.table;
     }
@@ -76,7 +76,8 @@ final class SnapshotLoader {
                 || version < TableSnapshot.VERSION_3
                 || version > TableSnapshot.VERSION) {
             throw new IllegalArgumentException("a snapshot of version " + version + " titled '" + BoundedText.of(title)
-                    + "', this reads " + TableSnapshot.VERSION_3 + " to " + TableSnapshot.VERSION);
+                    + "' is not supported; this release reads versions " + TableSnapshot.VERSION_3 + " to "
+                    + TableSnapshot.VERSION);
         }
         return version;
     }
@@ -110,7 +111,7 @@ final class SnapshotLoader {
                 readRecord(in);
             }
         } catch (IllegalStateException | IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("a snapshot contradicts itself", e);
+            throw new IllegalArgumentException("the snapshot contradicts itself", e);
         }
     }
 
@@ -159,7 +160,7 @@ final class SnapshotLoader {
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
             case TableSnapshot.END -> readEnd(in);
-            default -> throw in.damaged("no record has kind " + kind);
+            default -> throw in.damaged("unknown record kind " + kind);
         }
     }
 

@@ -110,7 +110,8 @@ public final class SnapshotReader {
         int level = readInt();
         if (level < LockTable.FIRST_LEVEL || level > LockTable.NEWEST_LEVEL) {
             throw new IllegalArgumentException(
-                    "a lock table of level " + level + "; this release knows levels up to " + LockTable.NEWEST_LEVEL);
+                    "the lock table is at level " + level + ", but this release supports levels up to "
+                            + LockTable.NEWEST_LEVEL);
         }
         return level;
     }

@@ -38,7 +38,7 @@ public record ViewQuery(
             throw new IllegalArgumentException("the limit of a page is " + limit + ", but must be 1 or more");
         }
         if (name != null && session != null) {
-            throw new IllegalArgumentException("a view is of one name or of one session, not of both");
+            throw new IllegalArgumentException("a view can select a name or a session, but not both");
         }
     }
 

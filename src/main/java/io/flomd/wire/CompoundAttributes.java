@@ -109,7 +109,7 @@ public record CompoundAttributes(List<Part> parts, List<Long> beside, boolean do
     private static int int32(String field) throws MalformedMessageException {
         long value = int64(field);
         if (value != (int) value) {
-            throw new MalformedMessageException(BAD_NUMBER, value + " in a list has more than 32 bits");
+            throw new MalformedMessageException(BAD_NUMBER, value + " in a list does not fit in 32 bits");
         }
         return (int) value;
     }

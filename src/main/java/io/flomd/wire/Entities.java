@@ -90,6 +90,6 @@ final class Entities {
     private static MalformedMessageException unknown(byte[] bytes, int from, int to) {
         return new MalformedMessageException(
                 NOT_XML,
-                "not an entity after &: " + Bytes.quote(bytes, from, to) + "; known are amp, lt, gt, quot, apos, #n");
+                "unknown entity after &: " + Bytes.quote(bytes, from, to) + "; expected amp, lt, gt, quot, apos or #n");
     }
 }

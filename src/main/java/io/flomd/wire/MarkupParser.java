@@ -110,7 +110,7 @@ final class MarkupParser {
         skipSpace();
         byte quote = peek(at);
         if (quote != '"' && quote != '\'') {
-            throw notXml("no quote where the value begins of attribute ", nameFrom, nameTo);
+            throw notXml("missing opening quote in the value of attribute ", nameFrom, nameTo);
         }
         int valueFrom = at + 1;
         int valueTo = valueFrom;
@@ -134,11 +134,11 @@ final class MarkupParser {
         skipSpace();
         expect('>');
         if (depth == 0) {
-            throw notXml("nothing is open at the end tag of ", nameFrom, nameTo);
+            throw notXml("no start tag for the end tag ", nameFrom, nameTo);
         }
         depth--;
         if (!Arrays.equals(bytes, nameFrom, nameTo, bytes, open[2 * depth], open[2 * depth + 1])) {
-            throw notXml("another element is open at the end tag of ", nameFrom, nameTo);
+            throw notXml("mismatched end tag ", nameFrom, nameTo);
         }
     }
 
@@ -184,7 +184,7 @@ final class MarkupParser {
             to++;
         }
         if (to == from) {
-            throw notXml("no name where an element or attribute begins: ", from, from + 1);
+            throw notXml("expected an element or attribute name, found ", from, from + 1);
         }
         return to;
     }

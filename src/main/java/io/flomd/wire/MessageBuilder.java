@@ -79,7 +79,7 @@ final class MessageBuilder {
         switch (element) {
             case MSG -> {
                 if (depth > 0 || type != null) {
-                    throw unexpected("a second element msg");
+                    throw unexpected("more than one msg element");
                 }
             }
             case SESSION, RESOURCE, ANSWER, NETWORK, SHUTDOWN -> {
@@ -138,20 +138,20 @@ final class MessageBuilder {
         type = Type.of(verb, step);
         if (type == null) {
             throw new MalformedMessageException(
-                    UNKNOWN_MESSAGE, "there is no message with verb " + verb + " and step " + step);
+                    UNKNOWN_MESSAGE, "unknown message with verb " + verb + " and step " + step);
         }
         values.clear();
     }
 
     FlomMessage build() throws MalformedMessageException {
-        return switch (required(type, "element msg")) {
+        return switch (required(type, "msg element")) {
             case LOCK_REQUEST -> lockRequest();
             case LOCK_ANSWER ->
                 new LockAnswer(
                         step,
                         // Only the first answer to a request carries the server's machine id.
                         step == LockAnswer.FIRST ? text(PEERID) : null,
-                        required(values.get(RC), "rc of the answer").int32(),
+                        required(values.get(RC), "rc attribute in its answer element").int32(),
                         text(ELEMENT),
                         values.containsKey(TOKEN) ? (Long) int64(TOKEN) : null,
                         text(HOLDER),
@@ -166,9 +166,9 @@ final class MessageBuilder {
             }
             case DISCOVER_REQUEST -> new FlomMessage.DiscoverRequest();
             case DISCOVER_ANSWER ->
-                new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "address of the network"), port());
+                new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "network address"), port());
             case SHUTDOWN -> {
-                required(shutdownSeen ? Boolean.TRUE : null, "element shutdown");
+                required(shutdownSeen ? Boolean.TRUE : null, "shutdown element");
                 yield new FlomMessage.Shutdown(text(PEERID), int32(IMMEDIATE) != 0);
             }
         };
@@ -228,7 +228,7 @@ final class MessageBuilder {
     }
 
     private String name() throws MalformedMessageException {
-        AttributeValue name = required(values.get(NAME), "name of the resource");
+        AttributeValue name = required(values.get(NAME), "resource name");
         return Base64Name.decode(name.bytes(), name.from(), name.to());
     }
 
@@ -243,9 +243,9 @@ final class MessageBuilder {
     }
 
     private int port() throws MalformedMessageException {
-        int port = required(values.get(PORT), "port of the network").int32();
+        int port = required(values.get(PORT), "network port").int32();
         if (port < 0 || port > PORT_MAX) {
-            throw new MalformedMessageException(BAD_NUMBER, "port " + port + " is not 0 to " + PORT_MAX);
+            throw new MalformedMessageException(BAD_NUMBER, "port " + port + " is not between 0 and " + PORT_MAX);
         }
         return port;
     }

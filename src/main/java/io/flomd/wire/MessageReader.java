@@ -42,7 +42,7 @@ public final class MessageReader {
     /** @param maxMessageBytes maximum length of a message, and of the buffer for an incomplete one */
     public MessageReader(int maxMessageBytes) {
         if (maxMessageBytes < 1) {
-            throw new IllegalArgumentException("maxMessageBytes " + maxMessageBytes + " is not 1 or more");
+            throw new IllegalArgumentException("maxMessageBytes " + maxMessageBytes + " must be at least 1");
         }
         this.maxMessageBytes = maxMessageBytes;
     }
@@ -113,10 +113,11 @@ public final class MessageReader {
         reader.feed(bytes, offset, length);
         FlomMessage message = reader.next();
         if (message == null) {
-            throw new MalformedMessageException(NOT_XML, "a datagram of " + length + " bytes without a whole message");
+            throw new MalformedMessageException(NOT_XML, "a datagram of " + length + " bytes contains no complete"
+                    + " message");
         }
         if (reader.isInsideMessage() || reader.next() != null) {
-            throw new MalformedMessageException(UNEXPECTED_CONTENT, "a datagram with more than one message");
+            throw new MalformedMessageException(UNEXPECTED_CONTENT, "a datagram contains more than one message");
         }
         return message;
     }
@@ -136,14 +137,14 @@ public final class MessageReader {
             return fastParser.end();
         }
         if (buffered == 0 && from < limit && bytes[from] == TLS_HANDSHAKE) {
-            throw new MalformedMessageException(NOT_XML, "the peer speaks TLS, but TLS is off here");
+            throw new MalformedMessageException(NOT_XML, "the peer uses TLS, but TLS is not enabled here");
         }
         int to = endOfMessage(bytes, from, limit);
         if (matched == END.length) {
             matched = 0;
             messages.add(finish(bytes, from, to));
         } else if (limit < end) {
-            throw new MalformedMessageException(TOO_LONG, "a message of more than " + maxMessageBytes + " bytes");
+            throw new MalformedMessageException(TOO_LONG, "the message is longer than " + maxMessageBytes + " bytes");
         } else {
             keep(bytes, from, to);
         }

@@ -21,7 +21,7 @@ final class Utf8 {
         }
         for (int i = from; i < to; i++) {
             if (bytes[i] == 0) {
-                throw new MalformedMessageException(NOT_XML, "a NUL byte in a message");
+                throw new MalformedMessageException(NOT_XML, "the message contains a NUL byte");
             }
         }
         try {
@@ -29,7 +29,7 @@ final class Utf8 {
             // it.
             StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, from, to - from));
         } catch (CharacterCodingException e) {
-            throw new MalformedMessageException(NOT_XML, "a message that is not UTF-8");
+            throw new MalformedMessageException(NOT_XML, "the message is not valid UTF-8");
         }
     }
 

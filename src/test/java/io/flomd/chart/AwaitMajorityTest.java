@@ -122,7 +122,7 @@ class AwaitMajorityTest {
     void preStopHookStopsWaitingAfterTimeLimit() throws Exception {
         show(1, 3, 2, 1);
         awaitEnd(start(2));
-        assertThat(log()).contains(WAITS, "this node stops after a wait of");
+        assertThat(log()).contains(WAITS, "stopping this node after waiting");
     }
 
     @Test

@@ -92,52 +92,63 @@ class ChartRefusalsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            replicaCount: 2                                      | replicaCount: 2 pods are not possible: the lock table lives in the memory of one process
-            replicaCount: 3                                      | would grant the same lock twice. Allowed: 0, 1
-            {discovery: {mode: hostNetwork}, networkPolicy: {enabled: true}} | networkPolicy.enabled: a NetworkPolicy does not hold for a pod in its node's network
-            {preStopSeconds: 20, terminationGracePeriodSeconds: 29} | terminationGracePeriodSeconds: 29 leaves no time for stopping. Allowed: preStopSeconds (20) + 10
-            ingress: {enabled: true}                             | ingress.host: it is empty. Allowed: a host name
-            {ingress: {enabled: true, host: a.b}, networkPolicy: {enabled: true}} | networkPolicy.adminFrom: it is empty, so that the controller
+            replicaCount: 2                                      | replicaCount: cannot run 2 pods: each would have its own lock table
+            replicaCount: 3                                      | could grant the same lock. Use 0 or 1
+            {discovery: {mode: hostNetwork},
+                    networkPolicy: {enabled: true}} | networkPolicy.enabled: a NetworkPolicy does not apply to a pod that uses host networking
+            {preStopSeconds: 20, terminationGracePeriodSeconds: 29} | terminationGracePeriodSeconds: 29 leaves no time to shut down. It must be at least preStopSeconds (20) + 10
+            ingress: {enabled: true}                             | ingress.host: must not be empty. Set it to a host name
+            {ingress: {enabled: true, host: a.b},
+                    networkPolicy: {enabled: true}} | networkPolicy.adminFrom: must not be empty,
+                    or the ingress controller
             {tls: {issuer: ca}, ingress: {enabled: true, host: a.b, tlsSecret: flomd-tls}} | ingress.tlsSecret: flomd-tls is also the Secret of the certificate for the lock port
             {tls: {existingSecret: s}, ingress: {enabled: true, host: a.b, tlsSecret: s, annotations: {cert-manager.io/issuer: ca}}} | ingress.tlsSecret: s is also the Secret
             {cluster: {enabled: true}, updateStrategy: {rollingUpdate: {maxUnavailable: 2}}} | maxUnavailable: with 2, several nodes may stop together
-            service: {httpPort: 28015}                           | service.httpPort: 28015 is the port of service.lockPort already
-            service: {managementPort: 8080}                      | service.managementPort: 8080 is the port of service.httpPort already
-            service: {nodePort: 30015}                           | service.nodePort: there is no such port with service.type ClusterIP
-            enabled: false                                       | enabled: it is false, which has no effect here
-            fullnameOverride: 7-locks                            | 7-locks: a Service cannot have this name. Allowed: a letter, then
-            config: {flom: {server: {drain-timeout: 300s}}}      | config.flom.server.drain-timeout: Kubernetes kills the pod before 300s are over. Allowed: up to 15s, which is terminationGracePeriodSeconds (30)
-            config: {flom.server.drain-timeout: 15001ms}         | config.flom.server.drain-timeout: Kubernetes kills the pod before 15001ms are over
-            config: {flom: {server: {drainTimeout: PT1M}}}       | config.flom.server.drain-timeout: Kubernetes kills the pod before PT1M are over
-            config: {server: {ssl: {bundle: a, client-auth: need}}} | config.server.ssl.client-auth: with need the probes of Kubernetes are refused
-            config: {management.endpoints.web.base-path: /}      | config.management.endpoints.web.base-path: not here; the probes ask below /actuator
-            {tls: {existingSecret: a}, config: {flom: {tls: {certificate: /a}}}} | config.flom.tls.certificate: not here; it is in the Secret of tls.existingSecret
-            {cluster: {enabled: true}, config: {flom: {cluster: {port: 1}}}} | config.flom.cluster.port: not here; set cluster.port
-            extraEnv: [{name: SERVER_PORT, value: "1"}]          | extraEnv: SERVER_PORT: not here; set service.httpPort
-            extraEnv: [{name: FLOM_DAEMON_UNICASTPORT, value: "1"}] | extraEnv: FLOM_DAEMON_UNICASTPORT: not here; set service.lockPort
-            {javaOpts: -Xint, extraEnv: [{name: JAVA_OPTS, value: a}]} | extraEnv: JAVA_OPTS is there already. Allowed: another name
-            extraVolumes: [{name: tmp, emptyDir: {}}]            | extraVolumes: tmp is there already
-            extraVolumeMounts: [{name: a, mountPath: /config/}]  | extraVolumeMounts: /config is there already. Allowed: another mountPath
-            extraObjects: [text]                                 | extraObjects: "text" is no object of Kubernetes
-            service: {loadBalancerSourceRanges: [192.0.2.0/24]}  | service.loadBalancerSourceRanges: there is no load balancer with service.type ClusterIP
-            podDisruptionBudget: {maxUnavailable: 2}             | podDisruptionBudget.maxUnavailable: 2 evicted pods would leave no majority. Allowed: up to 1
-            {cluster: {enabled: true, nodes: 5}, podDisruptionBudget: {maxUnavailable: 3}} | 3 evicted pods would leave no majority. Allowed: up to 2
-            commonLabels: {app.kubernetes.io/component: locks}   | commonLabels: app.kubernetes.io/component is a label of the chart
-            podLabels: {app.kubernetes.io/component: locks}      | podLabels: app.kubernetes.io/component is a label of the chart
-            config: {flom: {daemon: {unicast-port: 1}}}          | config.flom.daemon.unicast-port: not here; set service.lockPort instead
-            config: {flom.daemon.unicast-port: 1}                | config.flom.daemon.unicast-port: not here; set service.lockPort instead
-            config: {flom: {daemon.unicast-port: 1}}             | config.flom.daemon.unicast-port: not here; set service.lockPort instead
-            config: {server.port: 1}                             | config.server.port: not here; set service.httpPort instead
-            config: {flom: {daemon: {unicastPort: 1}}}           | config.flom.daemon.unicast-port: not here; set service.lockPort instead
-            config: {flom: {daemon: {multicast_port: 1}}}        | config.flom.daemon.multicast-port: not here; set discovery.multicastPort
-            config: {flom: {daemon: {multicast-address: 239.1.1.1}}} | config.flom.daemon.multicast-address: not here; set discovery.multicastAddress
-            config: {flom: {discovery: {enabled: true}}}         | config.flom.discovery.enabled: not here; set discovery.mode
-            config: {flom: {discovery: {advertised-address: a}}} | config.flom.discovery.advertised-address: not here; set discovery.mode hostNetwork
-            config: {flom: {network: {networkInterface: a}}}     | config.flom.network.network-interface: not here; set discovery.networkInterface
-            config: {flom: {http: {allowedHosts: a}}}            | config.flom.http.allowed-hosts: not here; set allowedHosts
-            config: {server: {port: 1}}                          | config.server.port: not here; set service.httpPort
-            config: {management: {server: {port: 1}}}            | config.management.server.port: not here; set service.managementPort
-            config: {spring: {lifecycle: {timeout-per-shutdown-phase: 1s}}} | timeout-per-shutdown-phase: not here; set terminationGracePeriodSeconds
+            service: {httpPort: 28015}                           | service.httpPort: port 28015 is already used by service.lockPort
+            service: {managementPort: 8080}                      | service.managementPort: port 8080 is already used by service.httpPort
+            service: {nodePort: 30015}                           | service.nodePort: cannot be used with service.type ClusterIP
+            enabled: false                                       | enabled: false has no effect here
+            fullnameOverride: 7-locks                            | 7-locks: not a valid Service name. It must start with a letter
+            config: {flom: {server: {drain-timeout: 300s}}}      | config.flom.server.drain-timeout: Kubernetes would kill the pod before 300s have elapsed. The maximum is 15s, which is terminationGracePeriodSeconds (30)
+            config: {flom.server.drain-timeout: 15001ms}         | config.flom.server.drain-timeout: Kubernetes would kill the pod before 15001ms have elapsed
+            config: {flom: {server: {drainTimeout: PT1M}}}       | config.flom.server.drain-timeout: Kubernetes would kill the pod before PT1M have elapsed
+            config: {server: {ssl: {bundle: a,
+                    client-auth: need}}} | config.server.ssl.client-auth: need would reject the Kubernetes probes
+            config: {management.endpoints.web.base-path: /}      | config.management.endpoints.web.base-path: cannot be set here; the probes use paths under /actuator
+            {tls: {existingSecret: a},
+                    config: {flom: {tls: {certificate: /a}}}} | config.flom.tls.certificate: cannot be set here; the chart takes it from the Secret of tls.existingSecret
+            {cluster: {enabled: true},
+                    config: {flom: {cluster: {port: 1}}}} | config.flom.cluster.port: cannot be set here; set cluster.port
+            extraEnv: [{name: SERVER_PORT,
+                    value: "1"}]          | extraEnv: SERVER_PORT: cannot be set here; set service.httpPort
+            extraEnv: [{name: FLOM_DAEMON_UNICASTPORT,
+                    value: "1"}] | extraEnv: FLOM_DAEMON_UNICASTPORT: cannot be set here; set service.lockPort
+            {javaOpts: -Xint, extraEnv: [{name: JAVA_OPTS,
+                    value: a}]} | extraEnv: JAVA_OPTS is already in use. Choose a different name
+            extraVolumes: [{name: tmp, emptyDir: {}}]            | extraVolumes: tmp is already in use
+            extraVolumeMounts: [{name: a,
+                    mountPath: /config/}]  | extraVolumeMounts: /config is already in use. Choose a different mountPath
+            extraObjects: [text]                                 | extraObjects: "text" is not a Kubernetes object
+            service: {loadBalancerSourceRanges: [192.0.2.0/24]}  | service.loadBalancerSourceRanges: cannot be used with service.type ClusterIP
+            podDisruptionBudget: {maxUnavailable: 2}             | podDisruptionBudget.maxUnavailable: evicting 2 pods would leave no majority. The maximum is 1
+            {cluster: {enabled: true, nodes: 5},
+                    podDisruptionBudget: {maxUnavailable: 3}} | evicting 3 pods would leave no majority. The maximum is 2
+            commonLabels: {app.kubernetes.io/component: locks}   | commonLabels: app.kubernetes.io/component is reserved
+            podLabels: {app.kubernetes.io/component: locks}      | podLabels: app.kubernetes.io/component is reserved
+            config: {flom: {daemon: {unicast-port: 1}}}          | config.flom.daemon.unicast-port: cannot be set here; set service.lockPort instead
+            config: {flom.daemon.unicast-port: 1}                | config.flom.daemon.unicast-port: cannot be set here; set service.lockPort instead
+            config: {flom: {daemon.unicast-port: 1}}             | config.flom.daemon.unicast-port: cannot be set here; set service.lockPort instead
+            config: {server.port: 1}                             | config.server.port: cannot be set here; set service.httpPort instead
+            config: {flom: {daemon: {unicastPort: 1}}}           | config.flom.daemon.unicast-port: cannot be set here; set service.lockPort instead
+            config: {flom: {daemon: {multicast_port: 1}}}        | config.flom.daemon.multicast-port: cannot be set here; set discovery.multicastPort
+            config: {flom: {daemon: {multicast-address: 239.1.1.1}}} | config.flom.daemon.multicast-address: cannot be set here; set discovery.multicastAddress
+            config: {flom: {discovery: {enabled: true}}}         | config.flom.discovery.enabled: cannot be set here; set discovery.mode
+            config: {flom: {discovery: {advertised-address: a}}} | config.flom.discovery.advertised-address: cannot be set here; set discovery.mode hostNetwork
+            config: {flom: {network: {networkInterface: a}}}     | config.flom.network.network-interface: cannot be set here; set discovery.networkInterface
+            config: {flom: {http: {allowedHosts: a}}}            | config.flom.http.allowed-hosts: cannot be set here; set allowedHosts
+            config: {server: {port: 1}}                          | config.server.port: cannot be set here; set service.httpPort
+            config: {management: {server: {port: 1}}}            | config.management.server.port: cannot be set here; set service.managementPort
+            config: {spring: {lifecycle: {timeout-per-shutdown-phase: 1s}}} | timeout-per-shutdown-phase: cannot be set here; set terminationGracePeriodSeconds
             """)
     void templatesRejectConflictingValues(String values, String message) {
         assertThatThrownBy(() -> Chart.renderValues(values)).hasMessageContaining(message);

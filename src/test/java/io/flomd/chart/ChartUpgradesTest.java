@@ -41,7 +41,7 @@ class ChartUpgradesTest {
             """)
     void rejectsUpgradeThatWouldRunOldAndNewServersTogether(String kind, String name, String spec, String values) {
         assertThatThrownBy(() -> Chart.renderValues(withOld(kind, name, RELEASE_LABELS, spec, values)))
-                .hasMessageContaining("the %s %s of this release is there", kind, name)
+                .hasMessageContaining("the %s %s of this release already exists", kind, name)
                 .hasMessageContaining(
                         "kubectl -n locking delete %s %s --cascade=foreground", kind.toLowerCase(Locale.ROOT), name);
     }
@@ -63,7 +63,7 @@ class ChartUpgradesTest {
         String spec = "volumeClaimTemplates: [{spec: {resources: {requests: {storage: 4Gi}}}}]";
         assertThatThrownBy(() -> Chart.renderValues(withOld(
                         "StatefulSet", "flomd", RELEASE_LABELS, spec, "cluster: {enabled: true, storage: 8Gi}")))
-                .hasMessageContaining("from 4Gi to 8Gi. The runbook FlomdDiskNearFull has the commands");
+                .hasMessageContaining("from 4Gi to 8Gi. To resize them, follow the runbook FlomdDiskNearFull");
     }
 
     /** Kubernetes normalizes sizes, so 2048Mi is stored as 2Gi. */
@@ -82,7 +82,7 @@ class ChartUpgradesTest {
         String spec = "volumeClaimTemplates: [{spec: {storageClassName: slow, resources: {requests: {storage: 4Gi}}}}]";
         assertThatThrownBy(() -> Chart.renderValues(withOld(
                         "StatefulSet", "flomd", RELEASE_LABELS, spec, "cluster: {enabled: true, storageClass: fast}")))
-                .hasMessageContaining("storage class of a StatefulSet to \"fast\". Allowed: \"slow\"");
+                .hasMessageContaining("storage class of a StatefulSet to \"fast\". Keep \"slow\"");
     }
 
     @ParameterizedTest

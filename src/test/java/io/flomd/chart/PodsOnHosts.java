@@ -71,7 +71,7 @@ final class PodsOnHosts implements AutoCloseable {
             if (set.getSpec().getVolumeClaimTemplates().isEmpty()) {
                 awaitLog("is up after");
             } else {
-                awaitLog("does not take part in its cluster yet");
+                awaitLog("is not participating in its cluster yet");
                 for (int i = 0; i < names().size(); i++) {
                     publish(names().get(i), NETWORK + (i + 1));
                 }

@@ -88,9 +88,9 @@ class RestoredPodsIT {
             secrets.put("flomd-nodes", Map.of("secret", "another-secret-of-the-nodes"));
             pods.stop("flomd-2");
             pods.start("flomd-2");
-            pods.await("has another secret (flom.cluster.secret)", "flomd-2");
+            pods.await("has a different secret (flom.cluster.secret)", "flomd-2");
             // Only the leader contacts flomd-2, so only one of flomd-0 and flomd-1 logs this message.
-            pods.await("flomd-2 has another secret (flom.cluster.secret)", "flomd-0", "flomd-1");
+            pods.await("flomd-2 has a different secret (flom.cluster.secret)", "flomd-0", "flomd-1");
             start = System.nanoTime();
             pods.names().forEach(pods::stop);
             for (String pod : pods.names()) {
@@ -104,7 +104,7 @@ class RestoredPodsIT {
 
     /** Adds a pod with an empty volume to the cluster, using the shell functions from the documentation. */
     private static void add(PodsOnHosts pods, String pod) {
-        pods.await("an administrator has to add it", pod);
+        pods.await("an administrator must add", pod);
         String functions = PageBlocks.with("add() {", PAGE).replaceFirst("(?s).*?\n(?=change\\(\\))", "");
         pods.anyHost()
                 .run(

@@ -23,7 +23,7 @@ class RolloutRefusalsTest {
             """)
     void rejectsUpgradeThatWouldBreakTheQuorum(String pods, int nodes, String stopped, String unready) {
         assertThatThrownBy(() -> upgrade(pods, nodes, "", ""))
-                .hasMessageContaining("would stop %s, which the majority", stopped)
+                .hasMessageContaining("would stop %s and leave the", stopped)
                 .hasMessageContaining("not ready: %s. Repair them first", unready);
     }
 

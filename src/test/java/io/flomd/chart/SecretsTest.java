@@ -159,7 +159,8 @@ class SecretsTest {
         assertThatThrownBy(() -> Chart.renderValues(
                         "{tokens: {existingSecret: mine}, config: {flom: {admin: {readerToken: " + TOKEN + "}}}}"))
                 .hasMessageContaining(
-                        "config.flom.admin.reader-token: not with tokens.existingSecret; put it into that Secret");
+                        "config.flom.admin.reader-token: cannot be combined with tokens.existingSecret; put the token"
+                                + " in that Secret");
     }
 
     /** The cluster rejects a node with a different secret, so the secret must not change by accident. */

@@ -30,7 +30,7 @@ class ConsistencyCheckTest {
         checks.begin(7);
         add("n1", 5);
         assertThat(add("n2", 6)).isNull();
-        assertThat(add("n3", 6)).isEqualTo("its lock table is another one than that of n2, n3");
+        assertThat(add("n3", 6)).isEqualTo("its lock table differs from that of n2, n3");
     }
 
     @Test

@@ -82,7 +82,7 @@ class OptionRulesTest extends ServerUnderTest {
         Peer peer = user(server);
         assertThat(peer.lock("a362")).isEqualTo(GRANTED);
         assertThat(send(peer, "+b362", Peer.EX + " priority=1"))
-                .contains("<answer rc=\"-14\" state=\"refused\" reason=\"an upgrade is under way");
+                .contains("<answer rc=\"-14\" state=\"refused\" reason=\"an upgrade is in progress");
         assertThat(peer.ask("+b362", Peer.EX + " priority=0")).isEqualTo(GRANTED);
         assertThat(peer(server).tryLock("a362")).isEqualTo(BUSY);
     }
@@ -171,14 +171,14 @@ class OptionRulesTest extends ServerUnderTest {
         Peer holder = peer();
         assertThat(send(holder, "a366[2]", Peer.EX + PROCESS)).doesNotContain("warning");
         Peer peer = peer();
-        assertThat(send(peer, "a366[3]", Peer.EX + PROCESS)).contains(" warning=\"'a366[2]' is held, too");
-        assertThat(send(peer, "a366[2]", Peer.EX)).contains(" warning=\"'a366[3]' is held, too");
+        assertThat(send(peer, "a366[3]", Peer.EX + PROCESS)).contains(" warning=\"'a366[2]' is also in use");
+        assertThat(send(peer, "a366[2]", Peer.EX)).contains(" warning=\"'a366[3]' is also in use");
         assertThat(send(peer, "a366x[3]", Peer.EX)).doesNotContain("warning");
         assertThat(send(peer, "c366.d", Peer.EX)).doesNotContain("warning");
-        assertThat(send(peer, "c366.d.e", Peer.EX)).contains(" warning=\"'c366.d' is held, too");
+        assertThat(send(peer, "c366.d.e", Peer.EX)).contains(" warning=\"'c366.d' is also in use");
         assertThat(send(peer(), "a366[4]", Peer.EX)).doesNotContain("warning");
         peer.say(Peer.lease(secret("a366"), "ttl=60000"));
-        assertThat(send(peer, "a366[5]", LEASE_REQUEST + "4")).contains(" warning=\"'a366[2]' is held, too");
+        assertThat(send(peer, "a366[5]", LEASE_REQUEST + "4")).contains(" warning=\"'a366[2]' is also in use");
     }
 
     /** An engine that reports table level 2, like a cluster in the middle of an upgrade. */

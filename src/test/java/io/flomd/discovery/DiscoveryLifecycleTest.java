@@ -58,7 +58,7 @@ class DiscoveryLifecycleTest {
             assertThatExceptionOfType(DiscoveryException.class)
                     .isThrownBy(server.responder::start)
                     .withMessageStartingWith("flom.daemon.multicast-address = " + group + ": not a")
-                    .withMessageEndingWith("Allowed is an address of 224.0.0.0 to 239.255.255.255 or of ff00::/8");
+                    .withMessageEndingWith("Use an address from 224.0.0.0 to 239.255.255.255, or in ff00::/8");
             assertThat(server.responder.isRunning()).isFalse();
         }
     }
@@ -70,7 +70,7 @@ class DiscoveryLifecycleTest {
                     .isThrownBy(server.responder::start)
                     .withMessageStartingWith(
                             "flom.network.network-interface = none7: 239.255.0.1 cannot be joined on it")
-                    .withMessageContaining("up are [")
+                    .withMessageContaining("that are up: [")
                     .withMessageContaining(TestResponder.loopbackName());
             assertThat(server.responder.status().joined()).isFalse();
         }
@@ -85,7 +85,7 @@ class DiscoveryLifecycleTest {
                     .isThrownBy(server.responder::start)
                     .withMessage("flom.daemon.multicast-port = " + other.getLocalPort()
                             + ": cannot listen on UDP 0.0.0.0: Address already in use."
-                            + " Allowed is a port that no other program holds for itself, or 0");
+                            + " Use a port that no other program has bound exclusively, or 0");
         }
     }
 }

@@ -76,7 +76,7 @@ class GroupMembershipTest {
             assertThatExceptionOfType(DiscoveryException.class)
                     .isThrownBy(() -> DiscoverySocket.open(
                             epoll, false, other.getLocalPort(), 1025, new ChannelInboundHandlerAdapter()))
-                    .withMessageContaining("cannot listen on UDP 0.0.0.0: Address already in use. Allowed is");
+                    .withMessageContaining("cannot listen on UDP 0.0.0.0: Address already in use. Use a port");
         }
     }
 

@@ -208,8 +208,8 @@ class StandaloneEngineTest {
         engine.close();
         engine = engine(2, EngineClock.WALL);
         assertThat(engine.whyUnsupported(plain)).isNull();
-        assertThat(engine.whyUnsupported(urgent)).startsWith("an upgrade is under way");
-        assertThat(engine.whyUnsupported(both)).startsWith("an upgrade is under way");
+        assertThat(engine.whyUnsupported(urgent)).startsWith("an upgrade is in progress");
+        assertThat(engine.whyUnsupported(both)).startsWith("an upgrade is in progress");
     }
 
     private StandaloneEngine engine(EngineClock clock) {

@@ -204,7 +204,7 @@ final class ClusterIncidents {
             operator.pause(3_000);
             operator.start(host);
             operator.await(
-                    host + " to hear from its cluster", () -> host.problem().startsWith("the cluster exists"));
+                    host + " to hear from its cluster", () -> host.problem().startsWith("the cluster already exists"));
         } else {
             operator.start(host);
         }
@@ -250,7 +250,8 @@ final class ClusterIncidents {
         }
         operator.note(host + " is removed");
         String answer = maybeInterrupt(operator.delete(entrance(leader), host.name), leader, host);
-        boolean isRefused = answer != null && (answer.contains(" stays: ") || answer.contains(" leads; "));
+        boolean isRefused = answer != null && (answer.contains(" was not removed: ") || answer.contains(" is the"
+                + " leader; "));
         // If the removal was interrupted, decide at random whether the operator will repeat the DELETE request or add
         // the node again.
         if (ClusterOperator.DONE.equals(answer) || (!isRefused && random.nextBoolean())) {

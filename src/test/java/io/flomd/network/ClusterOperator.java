@@ -232,7 +232,7 @@ final class ClusterOperator implements AutoCloseable {
 
     /** Follows the advice in the response to a change, as an operator would. */
     void follow(String answer, ClusterHost at, @Nullable ClusterHost added) {
-        if (answer.endsWith("have another node lead first")) {
+        if (answer.endsWith("transfer leadership to another node first")) {
             voters(at).stream()
                     .filter(name -> !answer.startsWith(name + " "))
                     .anyMatch(name -> await(lead(at, name)).equals(DONE));
@@ -240,10 +240,10 @@ final class ClusterOperator implements AutoCloseable {
             hosts.stream()
                     .filter(host -> answer.contains(" of " + host.name + " "))
                     .forEach(this::reconfigure);
-        } else if (added != null && answer.endsWith("its data directory has to be empty")) {
+        } else if (added != null && answer.endsWith("empty its data directory first")) {
             added.loseDisk();
             reconfigure(added);
-        } else if (added != null && (answer.equals(DONE) || answer.endsWith("is a member already"))) {
+        } else if (added != null && (answer.equals(DONE) || answer.endsWith("is already a member"))) {
             added.wasAdded = true;
         }
     }

@@ -178,7 +178,7 @@ class DiscoveryNetworkIT {
         RunningProcess refused =
                 FlomdServer.launch(host, PORT, "flom.daemon.unicast-address=::", "flom.network.network-interface=eth0");
         assertThat(refused.awaitEnd(Duration.ofMinutes(3))).isEqualTo(1);
-        assertThat(refused.text()).contains("This host has no address of IPv4: name a group as ff08::1");
+        assertThat(refused.text()).contains("This host has no IPv4 address: use a group such as ff08::1");
         start(host, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff08::1");
     }
 

@@ -175,10 +175,10 @@ class EqualTablesIT {
         awaits("the fault").until(() -> !changed().isEmpty());
         String other = changed().get(0);
         assertThat(nodes.awaitEnd(other)).as(() -> nodes.log(other)).isEqualTo(FATAL_ERROR_STATUS);
-        assertThat(nodes.log(other)).contains("this node cannot go on, because its lock table is another one");
+        assertThat(nodes.log(other)).contains("this node cannot go on, because its lock table differs");
         nodes.start(other);
         assertThat(nodes.awaitEnd(other)).as(() -> nodes.log(other)).isNotZero();
-        assertThat(nodes.log(other)).contains("this node has stopped, because its lock table is another one");
+        assertThat(nodes.log(other)).contains("this node has stopped, because its lock table differs");
         nodes.others(other).forEach(nodes::awaitReady);
         System.out.printf("%s had another table and stopped%n", other);
     }

@@ -133,7 +133,7 @@ class NodeByNodeUpgradeIT {
         for (String name : nodes.names()) {
             restart("upgraded from level 2", name, present);
             if (!name.equals("n3")) {
-                assertThat(commandWithPriority(name)).contains("an upgrade is under way");
+                assertThat(commandWithPriority(name)).contains("an upgrade is in progress");
             }
         }
         awaitLevel(LockTable.NEWEST_LEVEL);
@@ -237,7 +237,7 @@ class NodeByNodeUpgradeIT {
         nodes.stop(name);
         FileSystemUtils.deleteRecursively(nodes.directory(name));
         nodes.start(name);
-        await().atMost(LIMIT).until(() -> nodes.report(name).contains("an administrator has to add it"));
+        await().atMost(LIMIT).until(() -> nodes.report(name).contains("; an administrator "));
         operate("n1", "PUT", "/members/" + name + "?reason=test&address=" + ClusterNodes.logAddress(name));
         nodes.awaitReady(name);
     }

@@ -35,7 +35,7 @@ class OneStepUpgradeIT {
     private static final String LEASE = "--flom.cluster.node-lease=20s";
 
     private static final String ADVICE =
-            "This node stays away and has changed nothing: stop all nodes, and start them all with flomd ";
+            "This node has not joined and has changed nothing: stop all nodes, then start them all with flomd ";
     private static final String SEQUENCE = "_s_orders[1]";
     private static final List<String> UNUSED = List.of("simple", "units[5]", "/data/customers/7", "red.green");
 

@@ -109,7 +109,7 @@ class RemovedNodeIT {
         FileSystemUtils.deleteRecursively(root.resolve(removed));
         nodes.start(removed);
         awaits().until(() ->
-                nodes.curl(removed, "/actuator/health/readiness").contains("an administrator has to add it"));
+                nodes.curl(removed, "/actuator/health/readiness").contains("an administrator must add"));
         assertThat(operate(
                         at, "PUT", "/members/" + removed + "?reason=back&address=" + ClusterNodes.logAddress(removed)))
                 .contains("\"name\":\"" + removed);

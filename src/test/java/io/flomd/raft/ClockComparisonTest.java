@@ -35,7 +35,7 @@ class ClockComparisonTest {
         assertThat(ofOneThatIsRight.agreesWithMajority(TOLERANCE)).isTrue();
         assertThat(ofOneThatIsRight.aheadMicros()).isEqualTo(-3);
         assertThat(ofOneThatIsRight.problem("n3", DAY, TOLERANCE))
-                .startsWith("n3 does not lead: its time is 86400.0 s ahead");
+                .startsWith("n3 cannot be the leader: its clock is 86400.0 s ahead");
         assertThat(ofOneThatIsRight.problem("n2", 3, TOLERANCE)).isNull();
     }
 

@@ -99,14 +99,14 @@ class ClusterBootstrapTest {
 
         assertThat(cluster.nodes).allMatch(node -> node.state() == State.NEW);
         assertThat(ClusterBootstrap.obstacle(handshake(cluster.nodes.get(0), 2), List.of()))
-                .startsWith("flom.cluster.members has 2 nodes, and a new cluster needs 1, 3, 5 or 7");
+                .startsWith("flom.cluster.members has 2 nodes, but a new cluster needs 1, 3, 5 or 7");
     }
 
     @Test
     void doesNotBootstrapWithNodeThatRunsEarlierRelease() {
         NodeHandshake earlier = StubNode.earlierHandshake("n2", "NEW", "");
         assertThat(ClusterBootstrap.obstacle(handshake(NodeRecord.empty("n1@01"), 3), List.of(earlier)))
-                .isEqualTo("n2 is of flomd a51e15c; start all nodes of a new cluster with flomd of the test");
+                .isEqualTo("n2 runs flomd a51e15c; start all nodes of a new cluster with flomd of the test");
     }
 
     @Test

@@ -78,8 +78,9 @@ class ClusterRecoveryTest {
             nodes.start("n2");
             Path request = nodes.requestRecovery("n1");
             assertThatThrownBy(() -> nodes.start("n1"))
-                    .hasMessageContaining(request + " asks this node to continue alone, and n2=" + nodes.address("n2")
-                            + " still runs with the log of the cluster");
+                    .hasMessageContaining(request + " requests a recovery with this node as the only member, but n2="
+                            + nodes.address("n2")
+                            + " is still running with the cluster's log");
             assertThat(request).doesNotExist();
 
             nodes.stop("n2");
@@ -103,7 +104,7 @@ class ClusterRecoveryTest {
             Path request = nodes.requestRecovery("n1");
             try (ServerSocket other = new ServerSocket(nodes.settings("n1").listenPort())) {
                 assertThatThrownBy(() -> nodes.start("n1"))
-                        .hasMessageContaining("the port for other nodes, " + other.getLocalPort());
+                        .hasMessageContaining("cannot listen on cluster port " + other.getLocalPort());
             }
 
             assertThat(nodes.start("n1").disk().cluster()).isNotEqualTo(before);
@@ -119,7 +120,8 @@ class ClusterRecoveryTest {
             nodes.requestRecovery("n1");
             UUID recovered = nodes.start("n1").disk().cluster();
             nodes.requestRecovery("n2");
-            assertThatThrownBy(() -> nodes.start("n2")).hasMessageContaining("runs in another cluster, " + recovered);
+            assertThatThrownBy(() -> nodes.start("n2")).hasMessageContaining("is running in another cluster, "
+                    + recovered);
         }
     }
 
@@ -147,7 +149,7 @@ class ClusterRecoveryTest {
             log.start(new RecordingStateMachine());
             return log;
         } catch (UncheckedIOException e) {
-            assertThat(e).hasMessageContaining("asks this node to continue alone, and ");
+            assertThat(e).hasMessageContaining("requests a recovery with this node as the only member, but ");
             return null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -233,7 +235,7 @@ class ClusterRecoveryTest {
             nodes.start("n1");
             nodes.stop("n1");
             nodes.requestRecovery("n1");
-            assertThatThrownBy(() -> nodes.start("n1")).hasMessageContaining("it has no log to continue with");
+            assertThatThrownBy(() -> nodes.start("n1")).hasMessageContaining("it has no log to recover from");
             assertThat(nodes.start("n1").disk().cluster()).isNull();
         }
     }

@@ -110,7 +110,7 @@ class DamagedNodeTest {
 
             assertThatThrownBy(() -> nodes.start("n1"))
                     .isInstanceOf(StartRefusedException.class)
-                    .hasMessageContaining("although this node has had a log: files are missing");
+                    .hasMessageContaining("although this node previously had a log: files are missing");
         }
     }
 
@@ -216,7 +216,7 @@ class DamagedNodeTest {
             nodes.await(
                     "it to say so",
                     () -> String.valueOf(nodes.log(foreign).problem())
-                            .contains("one of them has a foreign data directory"));
+                            .contains("one of them has the wrong data directory"));
             nodes.commit("more");
             assertThat(nodes.journal(foreign).entries()).doesNotContain("ours", "more");
         }
@@ -242,10 +242,11 @@ class DamagedNodeTest {
             FileSystemUtils.copyRecursively(copy, root.resolve(restored));
             nodes.start(restored);
             await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.fatalErrors.isEmpty());
-            assertThat(nodes.fatalErrors.get(0)).contains("it is an old copy: the other nodes know that " + restored);
+            assertThat(nodes.fatalErrors.get(0)).contains("it is an outdated copy: the other nodes know that "
+                    + restored);
             nodes.stop(restored);
             assertThatThrownBy(() -> nodes.start(restored))
-                    .hasMessageContaining("it is an old copy")
+                    .hasMessageContaining("it is an outdated copy")
                     .hasMessageContaining("empty the directory, start this node, and add it to the cluster again");
         }
     }

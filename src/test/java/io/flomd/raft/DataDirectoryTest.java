@@ -30,12 +30,12 @@ class DataDirectoryTest {
                 open.store(open.record().prepared(new UUID(1, 2), List.of()).member());
                 assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n1")))
                         .isInstanceOf(StartRefusedException.class)
-                        .hasMessageContaining("another process uses it");
+                        .hasMessageContaining("another process is using it");
             }
             Files.move(root.resolve("n1"), root.resolve("n2"));
             assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n2")))
                     .isInstanceOf(StartRefusedException.class)
-                    .hasMessageContaining("it is of the node n1, and this is n2");
+                    .hasMessageContaining("it belongs to node n1, but this node is n2");
             Files.createDirectories(root.resolve("n3"));
             Files.writeString(root.resolve("n3").resolve("letter.txt"), "private");
             assertThatThrownBy(() -> DataDirectory.open(nodes.settings("n3")))
@@ -78,8 +78,8 @@ class DataDirectoryTest {
             Files.writeString(record, Files.readString(record).replace("node=n1", "node=n2"));
             nodes.copyDisk("n1", "n2");
             assertThatThrownBy(() -> idOf(nodes.settings("n2")))
-                    .hasMessageContaining("it is of the node n1, and this is n2")
-                    .hasMessageContaining("To restore a backup, give it to one node only");
+                    .hasMessageContaining("it belongs to node n1, but this node is n2")
+                    .hasMessageContaining("To restore a backup, copy it to one node only");
         }
     }
 
@@ -138,7 +138,7 @@ class DataDirectoryTest {
             assertThatThrownBy(() -> idOf(nodes.settings("n1")))
                     .isInstanceOf(StartRefusedException.class)
                     .hasMessageEndingWith(
-                            "its format is 4, and this release knows up to 3: a later release has written it");
+                            "a later release wrote it in format 4, but this release supports formats up to 3");
         }
     }
 

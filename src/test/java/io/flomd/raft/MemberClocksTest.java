@@ -31,7 +31,7 @@ class MemberClocksTest {
                 } catch (RefusedChangeException e) {
                     refusals.add(e.getMessage());
                 }
-                return refusals.stream().anyMatch(why -> why.startsWith("n3 does not lead: its time is 8"));
+                return refusals.stream().anyMatch(why -> why.startsWith("n3 cannot be the leader: its clock is 8"));
             });
             nodes.await("n3 to know", () -> nodes.log("n3").clock().problem() != null);
             assertThat(nodes.log("n3").clock().aheadMicros()).isBetween(DAY - 10_000_000, DAY + 10_000_000);

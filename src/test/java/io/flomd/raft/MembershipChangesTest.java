@@ -39,7 +39,7 @@ class MembershipChangesTest {
                     () -> leader.equals(nodes.log(follower).status().leader()));
             assertThatThrownBy(() -> nodes.log(follower).remove(follower + " " + leader, "a test"))
                     .isInstanceOf(RefusedChangeException.class)
-                    .hasMessageContaining("'" + follower + " " + leader + "' has a blank");
+                    .hasMessageContaining("'" + follower + " " + leader + "' contains a space");
             assertThat(nodes.log(leader).status().members())
                     .extracting(LogStatus.Member::name)
                     .containsExactly("n1", "n2", "n3");
@@ -67,7 +67,7 @@ class MembershipChangesTest {
             assertThat(asked.await(60, TimeUnit.SECONDS)).isTrue();
             nodes.stop("n1");
             assertThatThrownBy(() -> change.get(60, TimeUnit.SECONDS))
-                    .hasMessageContaining("n2=" + silent.address() + " does not answer")
+                    .hasMessageContaining("n2=" + silent.address() + " is not responding")
                     // The call must fail without a timeout. A timeout would mean that n1 had delayed its shutdown to
                     // wait for the response of n2.
                     .hasMessageNotContaining("timed out");
@@ -121,7 +121,8 @@ class MembershipChangesTest {
                 TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n4", lost.address()))
                     .hasMessage(
-                            "n4=" + lost.address() + " was lost while it received the log; start it, and ask again");
+                            "n4=" + lost.address() + " became unreachable while receiving the log; start it and try"
+                                    + " again");
 
             nodes.commit("after");
             nodes.log(nodes.leader()).remove(nodes.follower(), "a test");
@@ -139,7 +140,7 @@ class MembershipChangesTest {
                 TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", earlier.address()))
                     .hasMessageEndingWith(
-                            "has no member id of its own; start it with flomd of the test and an empty data directory");
+                            "has no member ID of its own; start it with flomd of the test and an empty data directory");
             assertThat(nodes.drainRequests).isEmpty();
         }
     }
@@ -152,7 +153,8 @@ class MembershipChangesTest {
             nodes.start("n2");
             assertThatThrownBy(() -> links.to(nodes.address("n2"))
                             .call(NodeMessages.JOIN, leader.bytes(), Duration.ofMinutes(1)))
-                    .hasMessageContaining("n1 leads with flomd a51e15c, which cannot add a node of flomd of the test");
+                    .hasMessageContaining("n1 is the leader and runs flomd a51e15c, which cannot add a node running"
+                            + " flomd of the test");
             assertThat(nodes.log("n2").disk().cluster()).isNull();
         }
     }
@@ -172,17 +174,18 @@ class MembershipChangesTest {
             answer.set(
                     StubNode.handshake(empty.prepared(new UUID(7, 8), List.of()).member()));
             assertThatThrownBy(() -> leader.add("n2", stub.address()))
-                    .hasMessage("n2 belongs to another cluster; its data directory has to be empty");
+                    .hasMessage("n2 belongs to another cluster; empty its data directory first");
 
             answer.set(new NodeHandshake(empty, 0, new NodeSettings.Release("old", 1), List.of(), true, -1, ""));
             assertThatThrownBy(() -> leader.add("n2", stub.address()))
-                    .hasMessageContaining("is of flomd old, which knows levels up to 1, and the cluster is at level 2");
+                    .hasMessageContaining("runs flomd old, which supports levels up to 1, but the cluster is at level"
+                            + " 2");
 
             NodeRecord copyOfLeader =
                     NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));
             answer.set(StubNode.handshake(copyOfLeader));
             assertThatThrownBy(() -> leader.add("n1", stub.address()))
-                    .hasMessage("n1 runs at " + nodes.address("n1") + ", too; stop it there first");
+                    .hasMessage("n1 is also running at " + nodes.address("n1") + "; stop it there first");
 
             assertThat(leader.status().members())
                     .extracting(LogStatus.Member::address)

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @MostlyWaits
 @Tag("slow")
 class MembershipManagerTest {
-    private static final String EXISTS = "the cluster exists, and the disk of this node is empty";
+    private static final String EXISTS = "the cluster already exists, but this node's data directory is empty";
 
     @TempDir
     private Path root;
@@ -59,8 +59,9 @@ class MembershipManagerTest {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
                     .hasMessage(
-                            "flom.cluster.members of n1 names only that node, so with an empty disk it could bootstrap a second cluster;"
-                                    + " give it the new list, restart it, and ask again");
+                            "flom.cluster.members of n1 lists only that node, so with an empty disk it could"
+                                    + " bootstrap a second cluster;"
+                                    + " give it the new list, restart it, and try again");
 
             grow(nodes);
             assertThat(nodes.log(nodes.leader()).status().members())
@@ -174,7 +175,7 @@ class MembershipManagerTest {
 
             nodes.start("n2");
             RatisLog old = nodes.startPredecessor("n3");
-            nodes.awaitProblem("n2", "no node leads");
+            nodes.awaitProblem("n2", "the cluster has no leader");
             assertThat(nodes.log("n2").status().members())
                     .extracting(LogStatus.Member::id)
                     .contains(nodes.id("n3"))
@@ -197,8 +198,8 @@ class MembershipManagerTest {
             nodes.mustNotBootstrap.add("n2");
             nodes.startAll();
 
-            nodes.awaitProblem("n2", "flom.cluster.bootstrap is false; an administrator has to add it");
-            nodes.awaitProblem("n1", "flom.cluster.bootstrap is false at n2");
+            nodes.awaitProblem("n2", "flom.cluster.bootstrap is false; an administrator must add the node");
+            nodes.awaitProblem("n1", "flom.cluster.bootstrap is false on n2");
         }
     }
 
@@ -208,7 +209,7 @@ class MembershipManagerTest {
             nodes.lists.put(
                     "n1", List.of(nodes.members.get(0), nodes.members.get(1), new NodeAddress("n3", "no_host:1")));
             nodes.start("n1");
-            nodes.awaitProblem("n1", "n3=no_host:1 does not answer");
+            nodes.awaitProblem("n1", "n3=no_host:1 is not responding");
         }
     }
 

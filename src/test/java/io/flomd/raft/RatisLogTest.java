@@ -48,7 +48,8 @@ class RatisLogTest {
             nodes.stop("n3");
             nodes.await(
                     "n1 to notice",
-                    () -> String.valueOf(nodes.log("n1").problem()).startsWith("no node leads: more than half"));
+                    () -> String.valueOf(nodes.log("n1").problem()).startsWith("the cluster has no leader: a"
+                            + " majority"));
         }
     }
 
@@ -79,7 +80,7 @@ class RatisLogTest {
                             .anyMatch(member -> member.name().equals(away)
                                     && Boolean.FALSE.equals(member.answers())
                                     && !Objects.equals(member.entriesBehind(), 0L)));
-            assertThatThrownBy(() -> nodes.log(leader).lead(away)).hasMessage(away + " does not follow the leader");
+            assertThatThrownBy(() -> nodes.log(leader).lead(away)).hasMessage(away + " is not following the leader");
         }
     }
 
@@ -175,7 +176,7 @@ class RatisLogTest {
             nodes.start(emptied);
             nodes.await(
                     "it to say so",
-                    () -> String.valueOf(nodes.log(emptied).problem()).contains("an administrator has to add it"));
+                    () -> String.valueOf(nodes.log(emptied).problem()).contains("an administrator must add"));
             nodes.commit("meanwhile");
             assertThat(nodes.journal(emptied).entries()).isEmpty();
             nodes.add(emptied);
@@ -204,7 +205,7 @@ class RatisLogTest {
             int port = nodes.settings("n1").listenPort();
             try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 assertThatThrownBy(nodes::startAll)
-                        .hasMessageContaining("the port for other nodes, " + taken.getLocalPort() + " at 127.0.0.1")
+                        .hasMessageContaining("cannot listen on cluster port " + taken.getLocalPort() + " at 127.0.0.1")
                         .hasMessageContaining("in use");
             }
         }

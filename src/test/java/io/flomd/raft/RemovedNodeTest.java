@@ -69,7 +69,7 @@ class RemovedNodeTest {
             nodes.await("it to be asked", () -> nodes.drainRequests.contains(removed + ": " + WHY));
             assertThatThrownBy(() -> leader.lead(removed))
                     .isInstanceOf(RefusedChangeException.class)
-                    .hasMessageContaining("another change is under way");
+                    .hasMessageContaining("another change is in progress");
             assertThat(members(leader)).containsExactly("n1", "n2", "n3");
             nodes.busy.clear();
             removal.get(60, TimeUnit.SECONDS);
@@ -89,7 +89,7 @@ class RemovedNodeTest {
         RatisLog leader = nodes.log(nodes.leader());
         assertThatThrownBy(() -> leader.add(removed, nodes.address(removed)))
                 .isInstanceOf(RefusedChangeException.class)
-                .hasMessage(removed + " was removed by " + WHY + "; its data directory has to be empty");
+                .hasMessage(removed + " was removed by " + WHY + "; empty its data directory first");
         nodes.stop(removed);
         nodes.emptyDisk(removed);
         nodes.start(removed);
@@ -127,8 +127,8 @@ class RemovedNodeTest {
             nodes.stop(dead);
             assertThatThrownBy(() -> nodes.log(leader).remove(needed, WHY))
                     .isInstanceOf(RefusedChangeException.class)
-                    .hasMessage(needed + " stays: without it the others have no majority, because " + dead
-                            + " does not follow the leader; start, replace or remove that node first");
+                    .hasMessage(needed + " was not removed: the remaining nodes would have no majority, because " + dead
+                            + " is not following the leader; start, replace or remove that node first");
             assertThat(nodes.drainRequests).isEmpty();
             nodes.commit("after");
             nodes.log(leader).remove(dead, WHY);
@@ -145,11 +145,12 @@ class RemovedNodeTest {
             nodes.stop("n3");
             nodes.emptyDisk("n3");
             nodes.start("n3");
-            nodes.awaitProblem("n3", "an administrator has to add it");
+            nodes.awaitProblem("n3", "an administrator must add");
 
             assertThatThrownBy(() -> nodes.log("n1").remove("n2", WHY))
                     .hasMessageStartingWith(
-                            "n2 stays: without it the others have no majority, because n3 does not follow");
+                            "n2 was not removed: the remaining nodes would have no majority, because n3 is not"
+                                    + " following");
 
             assertThat(nodes.drainRequests).isEmpty();
             nodes.commit("after");
@@ -203,7 +204,7 @@ class RemovedNodeTest {
                 assertThat(remove(leader, "n4"))
                         .failsWithin(Duration.ofMinutes(2))
                         .withThrowableThat()
-                        .withMessageMatching(".*(n4 stays: the cluster has no majority|lead).*");
+                        .withMessageMatching(".*(n4 was not removed: the cluster has no majority|lead).*");
                 assertThat(members(leader)).contains("n4");
             } finally {
                 clients.shutdownNow();
@@ -227,7 +228,7 @@ class RemovedNodeTest {
 
             assertThatThrownBy(
                             () -> nodes.log("n1").add("n3", nodes.settings("n3").address()))
-                    .hasMessageContaining("its data directory has to be empty");
+                    .hasMessageContaining("empty its data directory first");
 
             assertThat(members(nodes.log("n1"))).containsExactlyInAnyOrder("n1", "n2", "n3");
         }
@@ -252,7 +253,7 @@ class RemovedNodeTest {
             RatisLog asked = nodes.log(nextLeader);
             if (method.equals("PUT")) {
                 assertThatThrownBy(() -> asked.add("n3", nodes.address("n3")))
-                        .hasMessage("n3 was removed by " + WHY + "; its data directory has to be empty");
+                        .hasMessage("n3 was removed by " + WHY + "; empty its data directory first");
             } else {
                 asked.remove("n3", WHY);
             }
@@ -302,13 +303,13 @@ class RemovedNodeTest {
                 directory.store(directory.record().joined(leader));
             }
             nodes.start("n3");
-            nodes.awaitProblem("n3", "this node has no vote yet");
+            nodes.awaitProblem("n3", "this node is not a voter yet");
 
             nodes.log("n1").add("n3", nodes.address("n3"));
 
             nodes.awaitEntries("n3", "before");
             assertThatThrownBy(() -> nodes.log("n1").add("n3", nodes.address("n3")))
-                    .hasMessage("n3 is a member already");
+                    .hasMessage("n3 is already a member");
         }
     }
 
@@ -341,7 +342,7 @@ class RemovedNodeTest {
             nodes.busy.add("n1");
             NodeDecommission decommission = new NodeDecommission(machine, links, () -> true, Duration.ZERO);
             assertThatThrownBy(() -> decommission.drain(nodes.id("n1"), () -> nodes.address("n1"), WHY))
-                    .hasMessageStartingWith("n1 stays: its clients have not finished, after 0 s");
+                    .hasMessageStartingWith("n1 was not removed: its clients have not finished after 0 s");
             assertThat(machine.removal(nodes.id("n1"))).isEmpty();
         }
     }
@@ -384,7 +385,7 @@ class RemovedNodeTest {
             await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.fatalErrors.isEmpty());
             assertThat(nodes.fatalErrors.get(0))
                     .startsWith("n1: the log: ")
-                    .endsWith("Ratis has closed it; its own log says why");
+                    .endsWith("Ratis closed the Raft log; see its log messages for the cause");
         }
     }
 }

@@ -32,11 +32,11 @@ class RequestCheckTest {
         assertThat(check.problem(AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(requestFor("n2"))
                         .build()))
-                .isEqualTo("this is the node n1, not n2");
+                .isEqualTo("this is node n1, not n2");
         assertThat(check.problem(RequestVoteRequestProto.newBuilder()
                         .setServerRequest(requestFor("n2"))
                         .build()))
-                .isEqualTo("this is the node n1, not n2");
+                .isEqualTo("this is node n1, not n2");
         assertThat(predecessorCalls).hasValue(0);
     }
 
@@ -45,7 +45,7 @@ class RequestCheckTest {
         assertThat(check.problem(AppendEntriesRequestProto.newBuilder()
                         .setServerRequest(requestFor("n1@07"))
                         .build()))
-                .isEqualTo("this is the node n1, not n1@07");
+                .isEqualTo("this is node n1, not n1@07");
         assertThat(predecessorCalls).hasValue(1);
     }
 }

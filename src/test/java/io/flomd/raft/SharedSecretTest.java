@@ -37,7 +37,7 @@ class SharedSecretTest {
         NodeIdentity stranger = SharedSecret.identity("n1", SECRET + "!");
         assertThatThrownBy(() -> ONE.trust().checkClientTrusted(chain(stranger), "EC"))
                 .isInstanceOf(CertificateException.class)
-                .hasMessageContaining("another secret");
+                .hasMessageContaining("a different secret");
     }
 
     /** On a node that is already a member, this warning is the only sign that a peer has a different secret. */
@@ -48,7 +48,7 @@ class SharedSecretTest {
         for (int call = 0; call < 3; call++) {
             assertThatThrownBy(() -> member.trust().checkServerTrusted(chain(stranger), "EC"));
         }
-        assertThat(output.getAll()).containsOnlyOnce("n7 has another secret (flom.cluster.secret)");
+        assertThat(output.getAll()).containsOnlyOnce("n7 has a different secret (flom.cluster.secret)");
     }
 
     /**
@@ -60,7 +60,7 @@ class SharedSecretTest {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);
         NodeIdentity stranger = SharedSecret.identity("n7\nforged line", SECRET + "!");
         assertThatThrownBy(() -> member.trust().checkClientTrusted(chain(stranger), "EC"));
-        assertThat(output.getAll()).contains("another node has another secret").doesNotContain("forged line");
+        assertThat(output.getAll()).contains("another node has a different secret").doesNotContain("forged line");
     }
 
     @Test

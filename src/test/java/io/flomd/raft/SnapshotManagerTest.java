@@ -95,7 +95,7 @@ class SnapshotManagerTest {
         snapshots.offer(APPLIED, 1);
 
         await().atMost(TIMEOUT).until(() -> !fatalErrors.isEmpty());
-        assertThat(fatalErrors).containsExactly("the writing of a snapshot: disk full");
+        assertThat(fatalErrors).containsExactly("writing a snapshot: disk full");
         assertThat(snapshots.folder.getLatestSnapshot()).isNull();
     }
 

@@ -182,7 +182,7 @@ class SnapshotStoreTest {
         Files.delete(last.resolveSibling("snapshot.3_20.md5"));
         assertThatThrownBy(() -> started().open())
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining(last + " is a snapshot of a later release, in version 3 of the format")
+                .hasMessageContaining(last + " was written by a later release in snapshot format version 3")
                 .hasMessageContaining("this release reads version 1");
     }
 

@@ -295,7 +295,7 @@ final class TestNodes implements AutoCloseable {
 
     /** Adds a node at its listed address, through the current leader. */
     void add(String name) {
-        change("the addition of " + name, log -> log.add(name, address(name)), " is a member already");
+        change("the addition of " + name, log -> log.add(name, address(name)), " is already a member");
     }
 
     /** Removes a node through the current leader. */

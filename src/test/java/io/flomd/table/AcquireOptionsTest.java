@@ -289,12 +289,13 @@ class AcquireOptionsTest {
     @Test
     void rejectsOptionsOutsideTheirLimits() {
         assertThat(priority(AcquireOptions.MAX_PRIORITY).priority()).isEqualTo(9);
-        assertThatThrownBy(() -> priority(AcquireOptions.MAX_PRIORITY + 1)).hasMessage("priority 10 is not 0 to 9");
-        assertThatThrownBy(() -> priority(-1)).hasMessage("priority -1 is not 0 to 9");
+        assertThatThrownBy(() -> priority(AcquireOptions.MAX_PRIORITY + 1)).hasMessage("priority 10 is not between 0"
+                + " and 9");
+        assertThatThrownBy(() -> priority(-1)).hasMessage("priority -1 is not between 0 and 9");
         String longest = "x".repeat(AcquireOptions.MAX_LABEL_LENGTH);
         assertThat(new AcquireOptions(0, longest, longest, null, false).group()).isEqualTo(longest);
         assertThatThrownBy(() -> new AcquireOptions(0, longest + "x", null, null, false))
-                .hasMessageEndingWith("does not have 1 to 100 characters");
+                .hasMessageEndingWith("must have 1 to 100 characters");
         assertThat(new AcquireOptions(0, null, null, "x".repeat(201), false).reason())
                 .hasSize(200);
     }

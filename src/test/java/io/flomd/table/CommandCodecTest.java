@@ -205,7 +205,7 @@ class CommandCodecTest {
         for (int level : new int[] {Integer.MIN_VALUE, LockTable.FIRST_LEVEL - 1, LockTable.NEWEST_LEVEL + 1}) {
             assertThatThrownBy(() -> CommandCodec.read(CommandCodec.write(new LockCommand.RaiseLevel(level, 5))))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("level " + level + "; this release knows levels up to");
+                    .hasMessageContaining("level " + level + ", but this release supports levels up to");
         }
     }
 

@@ -39,7 +39,7 @@ class CompoundRequestsTest {
     void acceptsAtMostSixteenLocksPerRequest() {
         assertThat(clients.connect(Wish.of(names(Compound.MAX_PARTS))).locks()).hasSize(16);
         assertThatThrownBy(() -> Wish.of(names(Compound.MAX_PARTS + 1)).request())
-                .hasMessage("a request has 17 locks, allowed are 1 to 16");
+                .hasMessage("a request has 17 locks, but must have 1 to 16");
     }
 
     private static String[] names(int count) {

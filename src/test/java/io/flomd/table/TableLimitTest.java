@@ -77,7 +77,7 @@ class TableLimitTest {
     @ParameterizedTest
     @EnumSource
     void rejectsLimitValueOutOfRange(TableLimit limit) {
-        String range = limit.key() + " %d is not allowed: it is " + limit.min() + " to " + limit.max();
+        String range = limit.key() + " %d must be between " + limit.min() + " and " + limit.max();
         assertThatThrownBy(() -> LockLimits.INITIAL.with(limit, limit.min() - 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(range, limit.min() - 1);

@@ -65,7 +65,7 @@ class UpgradesAndDowngradesTest {
                         .state())
                 .isEqualTo("holds");
         assertThatThrownBy(all.beside(LongStream.rangeClosed(1, 65).toArray())::request)
-                .hasMessage("a request names 65 locks beside it, allowed are up to 64");
+                .hasMessage("a request names 65 locks beside it, but the limit is 64");
     }
 
     @Test

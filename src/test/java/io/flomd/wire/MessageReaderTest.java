@@ -102,7 +102,7 @@ class MessageReaderTest {
     void rejectsNonPositiveSizeLimit() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new MessageReader(0))
-                .withMessage("maxMessageBytes 0 is not 1 or more");
+                .withMessage("maxMessageBytes 0 must be at least 1");
     }
 
     @ParameterizedTest

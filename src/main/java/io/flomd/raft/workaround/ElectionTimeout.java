@@ -40,7 +40,7 @@ public final class ElectionTimeout {
             field.setAccessible(true);
             return field;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this release of Ratis has other timeouts", e);
+            throw new IllegalStateException("cannot access the timeouts of this Ratis version", e);
         }
     }
 

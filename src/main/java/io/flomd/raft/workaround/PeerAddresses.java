@@ -42,7 +42,7 @@ public final class PeerAddresses {
             field.setAccessible(true);
             return field;
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("this release of Ratis keeps its connections in another way", e);
+            throw new IllegalStateException("cannot access the connections of this Ratis version", e);
         }
     }
 

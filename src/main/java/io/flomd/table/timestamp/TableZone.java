@@ -56,7 +56,7 @@ public final class TableZone {
             starts[i] = period.fromSecond;
             require(
                     i == 0 ? starts[i] == Long.MIN_VALUE : starts[i] > starts[i - 1],
-                    "periods in order of time, the first from always",
+                    "periods in order of time, the first without a start",
                     period);
             require(Math.abs(period.offsetSeconds) <= MAX_OFFSET_SECONDS, "offsets within 18 hours", period);
             require(isName(period.name), "names of 1 to " + MAX_NAME_LENGTH + " printable characters", period);
@@ -125,7 +125,7 @@ public final class TableZone {
 
     private static void require(boolean holds, String rule, Object found) {
         if (!holds) {
-            throw new IllegalArgumentException("a time zone has " + rule + ", not " + found);
+            throw new IllegalArgumentException("a time zone must have " + rule + ", not " + found);
         }
     }
 

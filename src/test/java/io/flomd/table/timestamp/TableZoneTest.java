@@ -66,7 +66,7 @@ class TableZoneTest {
         IntStream.range(0, TableZone.MAX_PERIODS).forEach(i -> tooMany.add(new Period(i, 0, "UTC")));
         return Stream.of(
                 Arguments.of(List.of(), "periods"),
-                Arguments.of(List.of(new Period(0, 0, "UTC")), "from always"),
+                Arguments.of(List.of(new Period(0, 0, "UTC")), "without a start"),
                 Arguments.of(List.of(ALWAYS, new Period(5, 0, "A"), new Period(5, 0, "B")), "order of time"),
                 Arguments.of(List.of(new Period(Long.MIN_VALUE, 18 * 3600 + 1, "A")), "18 hours"),
                 Arguments.of(List.of(new Period(Long.MIN_VALUE, 0, "")), "names"),
