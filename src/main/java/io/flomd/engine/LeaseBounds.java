@@ -24,7 +24,7 @@ public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold) {
             return "at most " + holdMillis + " ms (the hold time)";
         }
         return keepMillis > 0 && !LeaseCommand.Acquire.canKeep(name)
-                ? "0 for sets, sequences and timestamps"
+                ? "no keep time for sets, sequences and timestamps"
                 : null;
     }
 }

@@ -94,13 +94,10 @@ class ChartRefusalsTest {
     @CsvSource(delimiter = '|', textBlock = """
             replicaCount: 2                                      | replicaCount: cannot run 2 pods: each would have its own lock table
             replicaCount: 3                                      | could grant the same lock. Use 0 or 1
-            {discovery: {mode: hostNetwork},
-                    networkPolicy: {enabled: true}} | networkPolicy.enabled: a NetworkPolicy does not apply to a pod that uses host networking
+            {discovery: {mode: hostNetwork}, networkPolicy: {enabled: true}} | networkPolicy.enabled: a NetworkPolicy does not apply to a pod that uses host networking
             {preStopSeconds: 20, terminationGracePeriodSeconds: 29} | terminationGracePeriodSeconds: 29 leaves no time to shut down. It must be at least preStopSeconds (20) + 10
             ingress: {enabled: true}                             | ingress.host: must not be empty. Set it to a host name
-            {ingress: {enabled: true, host: a.b},
-                    networkPolicy: {enabled: true}} | networkPolicy.adminFrom: must not be empty,
-                    or the ingress controller
+            {ingress: {enabled: true, host: a.b}, networkPolicy: {enabled: true}} | networkPolicy.adminFrom: must not be empty, or the ingress controller
             {tls: {issuer: ca}, ingress: {enabled: true, host: a.b, tlsSecret: flomd-tls}} | ingress.tlsSecret: flomd-tls is also the Secret of the certificate for the lock port
             {tls: {existingSecret: s}, ingress: {enabled: true, host: a.b, tlsSecret: s, annotations: {cert-manager.io/issuer: ca}}} | ingress.tlsSecret: s is also the Secret
             {cluster: {enabled: true}, updateStrategy: {rollingUpdate: {maxUnavailable: 2}}} | maxUnavailable: with 2, several nodes may stop together
@@ -112,27 +109,19 @@ class ChartRefusalsTest {
             config: {flom: {server: {drain-timeout: 300s}}}      | config.flom.server.drain-timeout: Kubernetes would kill the pod before 300s have elapsed. The maximum is 15s, which is terminationGracePeriodSeconds (30)
             config: {flom.server.drain-timeout: 15001ms}         | config.flom.server.drain-timeout: Kubernetes would kill the pod before 15001ms have elapsed
             config: {flom: {server: {drainTimeout: PT1M}}}       | config.flom.server.drain-timeout: Kubernetes would kill the pod before PT1M have elapsed
-            config: {server: {ssl: {bundle: a,
-                    client-auth: need}}} | config.server.ssl.client-auth: need would reject the Kubernetes probes
+            config: {server: {ssl: {bundle: a, client-auth: need}}} | config.server.ssl.client-auth: need would reject the Kubernetes probes
             config: {management.endpoints.web.base-path: /}      | config.management.endpoints.web.base-path: cannot be set here; the probes use paths under /actuator
-            {tls: {existingSecret: a},
-                    config: {flom: {tls: {certificate: /a}}}} | config.flom.tls.certificate: cannot be set here; the chart takes it from the Secret of tls.existingSecret
-            {cluster: {enabled: true},
-                    config: {flom: {cluster: {port: 1}}}} | config.flom.cluster.port: cannot be set here; set cluster.port
-            extraEnv: [{name: SERVER_PORT,
-                    value: "1"}]          | extraEnv: SERVER_PORT: cannot be set here; set service.httpPort
-            extraEnv: [{name: FLOM_DAEMON_UNICASTPORT,
-                    value: "1"}] | extraEnv: FLOM_DAEMON_UNICASTPORT: cannot be set here; set service.lockPort
-            {javaOpts: -Xint, extraEnv: [{name: JAVA_OPTS,
-                    value: a}]} | extraEnv: JAVA_OPTS is already in use. Choose a different name
+            {tls: {existingSecret: a}, config: {flom: {tls: {certificate: /a}}}} | config.flom.tls.certificate: cannot be set here; the chart takes it from the Secret of tls.existingSecret
+            {cluster: {enabled: true}, config: {flom: {cluster: {port: 1}}}} | config.flom.cluster.port: cannot be set here; set cluster.port
+            extraEnv: [{name: SERVER_PORT, value: "1"}]          | extraEnv: SERVER_PORT: cannot be set here; set service.httpPort
+            extraEnv: [{name: FLOM_DAEMON_UNICASTPORT, value: "1"}] | extraEnv: FLOM_DAEMON_UNICASTPORT: cannot be set here; set service.lockPort
+            {javaOpts: -Xint, extraEnv: [{name: JAVA_OPTS, value: a}]} | extraEnv: JAVA_OPTS is already in use. Choose a different name
             extraVolumes: [{name: tmp, emptyDir: {}}]            | extraVolumes: tmp is already in use
-            extraVolumeMounts: [{name: a,
-                    mountPath: /config/}]  | extraVolumeMounts: /config is already in use. Choose a different mountPath
+            extraVolumeMounts: [{name: a, mountPath: /config/}]  | extraVolumeMounts: /config is already in use. Choose a different mountPath
             extraObjects: [text]                                 | extraObjects: "text" is not a Kubernetes object
             service: {loadBalancerSourceRanges: [192.0.2.0/24]}  | service.loadBalancerSourceRanges: cannot be used with service.type ClusterIP
             podDisruptionBudget: {maxUnavailable: 2}             | podDisruptionBudget.maxUnavailable: evicting 2 pods would leave no majority. The maximum is 1
-            {cluster: {enabled: true, nodes: 5},
-                    podDisruptionBudget: {maxUnavailable: 3}} | evicting 3 pods would leave no majority. The maximum is 2
+            {cluster: {enabled: true, nodes: 5}, podDisruptionBudget: {maxUnavailable: 3}} | evicting 3 pods would leave no majority. The maximum is 2
             commonLabels: {app.kubernetes.io/component: locks}   | commonLabels: app.kubernetes.io/component is reserved
             podLabels: {app.kubernetes.io/component: locks}      | podLabels: app.kubernetes.io/component is reserved
             config: {flom: {daemon: {unicast-port: 1}}}          | config.flom.daemon.unicast-port: cannot be set here; set service.lockPort instead

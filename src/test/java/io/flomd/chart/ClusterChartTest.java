@@ -200,8 +200,7 @@ class ClusterChartTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             cluster: {enabled: true, nodes: 4, secretName: s}                               | /cluster/nodes
-            {cluster: {enabled: true, secretName: s,
-                    port: 8080}}                           | service.httpPort: port 8080 is already used by cluster.port
+            {cluster: {enabled: true, secretName: s, port: 8080}}                           | service.httpPort: port 8080 is already used by cluster.port
             """)
     void rejectsEvenNodeCountAndConflictingPort(String values, String reason) {
         assertThatThrownBy(() -> Chart.renderValues(values)).hasMessageContaining(reason);

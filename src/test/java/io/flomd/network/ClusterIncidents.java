@@ -250,8 +250,8 @@ final class ClusterIncidents {
         }
         operator.note(host + " is removed");
         String answer = maybeInterrupt(operator.delete(entrance(leader), host.name), leader, host);
-        boolean isRefused = answer != null && (answer.contains(" was not removed: ") || answer.contains(" is the"
-                + " leader; "));
+        boolean isRefused =
+                answer != null && (answer.contains(" was not removed: ") || answer.contains(" is the leader; "));
         // If the removal was interrupted, decide at random whether the operator will repeat the DELETE request or add
         // the node again.
         if (ClusterOperator.DONE.equals(answer) || (!isRefused && random.nextBoolean())) {

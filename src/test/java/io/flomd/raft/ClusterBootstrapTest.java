@@ -89,7 +89,7 @@ class ClusterBootstrapTest {
         assertThat(ClusterBootstrap.conclude(founder, others, UUID::randomUUID)).isEqualTo(founder.record());
         assertThat(ClusterBootstrap.obstacle(founder, others))
                 .startsWith("flom.cluster.members is ")
-                .endsWith(" at n2");
+                .endsWith(" on n2");
     }
 
     @Test
