@@ -105,7 +105,7 @@ class CertificatesTest {
         Managers next = Managers.of(later.files("n1"));
         try (StubNode node = new StubNode("127.0.0.1", 0, called.identity(), "yes")) {
             assertThatThrownBy(() -> called.replaceBy(new KeyManager[0], next.trust))
-                    .hasMessageContaining("there is no X509ExtendedKeyManager");
+                    .hasMessageContaining("no X509ExtendedKeyManager was found");
             assertThatThrownBy(() -> called.replaceBy(next.keys, new TrustManager[0]))
                     .hasMessageContaining("there is no X509TrustManager");
             assertThat(ask(node, tls)).isEqualTo("yes");
