@@ -100,7 +100,7 @@ function parametersOf(resource, shared) {
     return { kind: 'set', resource: elements.join('.'), quantity, element };
   }
   throw new TypeError(
-    `a resource must be a string, an array of strings, a semaphore, or a pool of words of letters and digits, not ${quote(resource)}`,
+    `a resource must be a string, an array of strings, a semaphore, or a pool of alphanumeric words, not ${quote(resource)}`,
   );
 }
 

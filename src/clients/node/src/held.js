@@ -75,7 +75,7 @@ export class HeldLock {
         if (error instanceof LockLostError) throw this.#lostError('lease-over', error.message, error.detail);
         if (giveUp.passed || !(error instanceof UnavailableError)) {
           process.emitWarning(
-            `the lock ${this.#label} was not released, and ends with its lease: ${error}`,
+            `the lock ${this.#label} could not be released, and will expire with its lease: ${error}`,
             'FlomdWarning',
           );
           return undefined;
@@ -88,7 +88,7 @@ export class HeldLock {
   /** Reads the clocks, and returns the loss if there is one. */
   #check() {
     if (this.#hold.passed) {
-      this.#lose('expired', 'its hold time is over');
+      this.#lose('expired', 'its hold time has expired');
     } else if (this.#lease.validity.passed) {
       const cause = this.#lastFailure ?? 'the event loop may have been blocked, or the process suspended';
       this.#lose('not-renewed', `its lease was not renewed in time (${cause})`);

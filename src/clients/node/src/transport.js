@@ -30,7 +30,7 @@ import { RefusedError, UnavailableError, errorOf } from './errors.js';
 const MAX_RESPONSE_LENGTH = 1 << 20;
 const TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'";
 const MISDIRECTED_REQUEST = 421;
-const UNKNOWN_HOST = 'the server does not answer to this host name (status 421); add it to flom.http.allowed-hosts';
+const UNKNOWN_HOST = 'the server does not accept this host name (status 421); add it to flom.http.allowed-hosts';
 
 /** Sends each request to the first server that can answer it. */
 export class Transport {
@@ -148,7 +148,7 @@ class Server {
       const status = response.statusCode ?? 0;
       if (status === MISDIRECTED_REQUEST) return { status, failure: UNKNOWN_HOST };
       const answer = parse(text);
-      return answer ? { status, answer } : { status, failure: `status ${status}, which is not a response of flomd` };
+      return answer ? { status, answer } : { status, failure: `status ${status}, which is not a flomd response` };
     } catch (error) {
       const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
       // The server may have closed the idle connection.

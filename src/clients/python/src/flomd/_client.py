@@ -77,7 +77,7 @@ class Client:
         Elements consist of letters and digits. All clients of a pool must list the same ones in the same order.
         """
         if not isinstance(elements, Sequence) or isinstance(elements, str) or "." in "".join(elements):
-            raise ValueError(f"elements must be a list of words of letters and digits, not {elements!r}")
+            raise ValueError(f"elements must be a list of alphanumeric words, not {elements!r}")
         parameters = {"kind": "set", "resource": ".".join(elements), "quantity": quantity, "element": element}
         return Lock(self._service, elements, parameters, options)
 

@@ -49,7 +49,7 @@ class HeldLock:
         if os.getpid() != self._pid or self._request.over.is_set():
             return False
         if self._hold.passed():
-            self._lose("expired", "its hold time is over")
+            self._lose("expired", "its hold time has expired")
         elif self._lease.validity.passed():
             cause = self._last_failure or "the process may have been suspended"
             self._lose("not-renewed", f"its lease was not renewed in time ({cause})")
@@ -82,7 +82,7 @@ class HeldLock:
                 raise self._lost_error("lease-over", str(error), error.detail) from None
             except FlomdError as error:
                 if give_up.passed() or not isinstance(error, UnavailableError):
-                    log.warning("the lock %s was not released, and ends with its lease: %s", self._label, error)
+                    log.warning("the lock %s could not be released, and will expire with its lease: %s", self._label, error)
                     return
                 time.sleep(next(backoff))
         if "lost" in answer:

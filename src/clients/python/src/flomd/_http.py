@@ -19,7 +19,7 @@ Json = dict[str, Any]
 
 MAX_RESPONSE_BYTES = 1 << 20
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
-UNKNOWN_HOST = "the server does not answer to this host name (status 421); add it to flom.http.allowed-hosts"
+UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
 
 
 class Server:
@@ -118,7 +118,7 @@ class Transport:
                     failure = UNKNOWN_HOST
                     permanent += 1
                 elif not answer:
-                    failure = f"status {status}, which is not a response of flomd"
+                    failure = f"status {status}, which is not a flomd response"
                 elif status < 300:
                     return answer
                 elif answer.get("parameter") == "kind":

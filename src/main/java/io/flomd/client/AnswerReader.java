@@ -44,7 +44,7 @@ final class AnswerReader {
                     ? new ConnectionEnd(
                             Kind.PROTOCOL_ERROR,
                             ReturnCode.RECV_ERROR,
-                            server + " speaks TLS, and this client is not set up for it")
+                            server + " uses TLS, but this client is not configured for TLS")
                     : new ConnectionEnd(Kind.CLOSED_BY_SERVER, readFailure, server + " closed the connection");
         } catch (ConnectionEndedException e) {
             return e.end();
@@ -52,7 +52,7 @@ final class AnswerReader {
             return new ConnectionEnd(
                     Kind.PROTOCOL_ERROR,
                     codeOf(e.reason()),
-                    server + " sent something that is not the protocol: " + e.getMessage());
+                    server + " sent an invalid message: " + e.getMessage());
         } catch (IOException e) {
             return new ConnectionEnd(
                     Kind.CONNECTION_BROKEN, readFailure, "connection to " + server + " broke: " + e.getMessage());

@@ -100,7 +100,7 @@ final class AsyncLocks {
         try {
             // The lock may have been lost while the executor was busy.
             lock.requireHeld();
-            stage = Objects.requireNonNull(work.run(lock), "the work has returned no stage");
+            stage = Objects.requireNonNull(work.run(lock), "the callback returned null instead of a CompletionStage");
         } catch (Throwable e) {
             stage = CompletableFuture.failedFuture(e);
         }

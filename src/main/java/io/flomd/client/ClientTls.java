@@ -50,13 +50,13 @@ public record ClientTls(TlsFiles files, boolean checkPeerId, boolean checkHostNa
             throw new FlomException(
                     ReturnCode.NULL_OBJECT,
                     "server " + connection.server()
-                            + (name == null ? " has no common name in its certificate" : " gave no machine id"));
+                            + (name == null ? " has no common name in its certificate" : " sent no machine ID"));
         }
         if (!name.equals(peerId)) {
             throw new FlomException(
                     ReturnCode.UNIQUE_ID_DOES_NOT_MATCH,
-                    "server " + connection.server() + " gave machine id '" + peerId
-                            + "', but its certificate is that of '" + name + "'");
+                    "server " + connection.server() + " sent machine ID '" + peerId
+                            + "', but its certificate was issued to '" + name + "'");
         }
     }
 }

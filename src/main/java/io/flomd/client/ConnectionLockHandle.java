@@ -113,7 +113,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     @Override
     public boolean extend(Duration time, Duration limit) {
         throw new IllegalStateException(
-                "the lock lives as long as its connection; one that ends by itself needs a client with a lease");
+                "the lock belongs to a connection; a hold time requires a client with a lease");
     }
 
     @Override
@@ -145,19 +145,19 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
         FlomMessage.LockAnswer answer = !limit.isZero() && asked.awaitAnswer(limit) ? asked.answer() : null;
         if (answer != null && answer.rc() != ReturnCode.OK.code()) {
             LeaseReplyAttributes why = answer.lease();
-            throw refused(why == null ? "it is of an earlier release" : EscapedText.plain(LeaseRpc.why(why)));
+            throw refused(why == null ? "it runs an earlier release" : EscapedText.plain(LeaseRpc.why(why)));
         }
     }
 
     private FlomException refused(String why) {
         return new FlomException(
                 ReturnCode.INVALID_OPTION,
-                "resource '" + resource + "': server " + server() + " does not downgrade the lock: " + why);
+                "resource '" + resource + "': server " + server() + " cannot downgrade the lock: " + why);
     }
 
     @Override
     public void keepFor(Duration time) {
         throw new IllegalStateException(
-                "the lock lives as long as its connection; one that is kept needs a client with a lease");
+                "the lock belongs to a connection; a keep time requires a client with a lease");
     }
 }

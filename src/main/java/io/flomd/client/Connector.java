@@ -217,7 +217,7 @@ final class Connector {
         }
         Discovery.Found answer = new Discovery(target, scope, settings.discovery(), observer).find(connectAttempt);
         if (answer == null) {
-            throw new ServerUnavailableException("no server answered to queries at " + target, null);
+            throw new ServerUnavailableException("no server answered discovery queries at " + target, null);
         }
         Reached reached = openTcp(answer.host(), answer.port(), answer.scope(), connectAttempt, 0);
         remember(answer);

@@ -19,7 +19,7 @@ public final class DeadlockException extends LockNotAcquiredException {
     }
 
     DeadlockException(ReturnCode code, ResourceName resource, String server, @Nullable String reason) {
-        super(code, resource, "a deadlock was ended at server " + server + (reason == null ? "" : ": " + reason));
+        super(code, resource, "deadlock detected at server " + server + (reason == null ? "" : ": " + reason));
     }
 
     /**

@@ -57,7 +57,7 @@ public final class FlomLock implements Lock {
     private FlomLock(
             FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, ThreadHold>> holds, boolean isSide) {
         if (request.parts().size() > 1) {
-            throw new IllegalArgumentException("several locks are no java.util.concurrent.locks.Lock: use acquire");
+            throw new IllegalArgumentException("a java.util.concurrent.locks.Lock cannot represent several locks; use acquire");
         }
         this.client = client;
         this.request = request.waitingForever().ownedByThread();
@@ -128,7 +128,7 @@ public final class FlomLock implements Lock {
         }
         if (!hold.covers(request)) {
             throw new IllegalStateException("this thread holds the lock on resource '" + request.resource()
-                    + "' in mode " + describe(hold.request()) + " and asks for " + describe(request)
+                    + "' in mode " + describe(hold.request()) + " and requests " + describe(request)
                     + ": it would wait for itself");
         }
         hold.onLock(request.mode());
@@ -225,7 +225,7 @@ public final class FlomLock implements Lock {
 
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("a lock of a FLoM server has no conditions");
+        throw new UnsupportedOperationException("FLoM locks do not support conditions");
     }
 
     /** Two views are equal if they have the same client, name, mode and quantity. */

@@ -23,7 +23,7 @@ record GrantedPart(@Nullable Long token, @Nullable String element) {
         if (compound == null || compound.locks().size() != request.parts().size()) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_ERROR,
-                    "resource '" + request.resource() + "': the server has granted other locks than were requested");
+                    "resource '" + request.resource() + "': the granted locks do not match the request");
         }
         return compound.locks().stream()
                 .map(lock -> new GrantedPart(hasTokens ? (Long) lock.token() : null, lock.element()))

@@ -317,7 +317,7 @@ public final class HeldLock implements AutoCloseable {
         for (HeldLock part : changed) {
             if (!part.mode.covers(weaker)) {
                 throw new IllegalArgumentException("resource '" + part.resource() + "': mode " + weaker
-                        + " is not weaker than its mode " + part.mode);
+                        + " is not weaker than the current mode " + part.mode);
             }
         }
         Set<ResourceName> names = changed.stream().map(HeldLock::resource).collect(Collectors.toSet());

@@ -30,7 +30,7 @@ final class HostResolver {
         try {
             found = InetAddress.getAllByName(host);
         } catch (UnknownHostException e) {
-            throw new FlomException(ReturnCode.GETADDRINFO_ERROR, "host '" + host + "' has no address", e);
+            throw new FlomException(ReturnCode.GETADDRINFO_ERROR, "host '" + host + "' cannot be resolved", e);
         }
         if (port < 1 || port > MAX_PORT) {
             throw new ServerUnavailableException("port " + port + " is not between 1 and " + MAX_PORT, null);
@@ -70,7 +70,7 @@ final class HostResolver {
         try {
             found = NetworkInterface.getByName(name);
         } catch (SocketException e) {
-            throw new FlomException(ReturnCode.INVALID_NETWORK_INTERFACE, "network interface '" + name + "'", e);
+            throw new FlomException(ReturnCode.INVALID_NETWORK_INTERFACE, "network interface '" + name + "' cannot be looked up", e);
         }
         if (found == null) {
             throw new FlomException(

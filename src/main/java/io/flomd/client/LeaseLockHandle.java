@@ -171,8 +171,8 @@ final class LeaseLockHandle implements LockHandle {
             machine.fail();
             failure = new FlomException(
                     ReturnCode.BUFFER_OVERFLOW,
-                    "resource '" + request.resource() + "': " + unansweredSends + " connections ended before server "
-                            + server() + " answered the request, which may be too long with " + length
+                    "resource '" + request.resource() + "': " + unansweredSends + " connections closed before server "
+                            + server() + " answered the request, which may be too long at " + length
                             + " bytes (flom.server.max-message-bytes)");
         }
         acquisition.onChange(this);
@@ -243,7 +243,7 @@ final class LeaseLockHandle implements LockHandle {
     private LockLoss holdTimeExpired() {
         return new LockLoss(
                 LockLoss.Kind.CLOSED_BY_SERVER,
-                "it was held for the " + request.holdMillis() + " ms that it was asked for");
+                "its hold time of " + request.holdMillis() + " ms has expired");
     }
 
     /** Handles the loss of the lease: a held lock is lost, and a waiting request is repeated in a new lease. */
@@ -363,7 +363,7 @@ final class LeaseLockHandle implements LockHandle {
     public boolean extend(Duration time, Duration limit) {
         if (request.holdMillis() == 0) {
             throw new IllegalStateException("the lock on resource '" + request.resource()
-                    + "' does not end by itself: there is nothing to extend");
+                    + "' has no hold time to extend");
         }
         CompletableFuture<Boolean> answer;
         synchronized (this) {
@@ -407,8 +407,8 @@ final class LeaseLockHandle implements LockHandle {
         if (!limit.isZero() && !await(answer, limit, true)) {
             throw new FlomException(
                     ReturnCode.INVALID_OPTION,
-                    "resource '" + request.resource() + "': server " + server() + " does not downgrade the lock: mode "
-                            + mode + " does not cover the requests under it, or the server is of an earlier release");
+                    "resource '" + request.resource() + "': server " + server() + " cannot downgrade the lock: mode "
+                            + mode + " does not cover the requests under it, or the server runs an earlier release");
         }
     }
 

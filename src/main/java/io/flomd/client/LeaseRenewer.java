@@ -76,7 +76,7 @@ final class LeaseRenewer {
                 changes.awaitUninterruptibly(() -> lease.isOpen() || outage != null || over, System.nanoTime() + limit);
         FlomException why = outage;
         if (!isKnown) {
-            throw new FlomException(ReturnCode.NETWORK_TIMEOUT, "no server has opened the lease in time");
+            throw new FlomException(ReturnCode.NETWORK_TIMEOUT, "no server opened the lease in time");
         } else if (!lease.isOpen()) {
             throw why == null ? LockAcquirer.closedException() : why.copy();
         }
@@ -212,11 +212,11 @@ final class LeaseRenewer {
             case "no-lease", "lease-over" ->
                 lease.lose(new LockLoss(
                         LockLoss.Kind.CLOSED_BY_SERVER,
-                        "server " + connection.server() + " has no such lease any more"));
+                        "server " + connection.server() + " no longer has the lease"));
             default ->
                 throw new FlomException(
                         attributes.state().equals("refused") ? ReturnCode.CONTAINER_FULL : ReturnCode.INVALID_OPTION,
-                        "server " + connection.server() + " opens no lease: " + LeaseRpc.why(attributes));
+                        "server " + connection.server() + " refused to open a lease: " + LeaseRpc.why(attributes));
         }
     }
 

@@ -42,7 +42,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
                     "server " + connection.server()
-                            + " has no leases: it is an earlier release of flomd, or the original FLoM");
+                            + " does not support leases: it is an earlier release of flomd, or the original FLoM");
         }
         return attributes;
     }
@@ -80,8 +80,8 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
         if (ttlMillis > 0 && changed.leftMillis() > ttlMillis) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
-                    "server " + connection.server() + " cannot shorten the time, because it or another node is of an"
-                            + " earlier release; the locks live for " + changed.leftMillis() + " ms from now");
+                    "server " + connection.server() + " cannot shorten the time, because it or another node runs an"
+                            + " earlier release; the locks expire " + changed.leftMillis() + " ms from now");
         }
         // The lease may have expired between the query and the change, so check both replies.
         return !present.state().equals(LeaseReplyAttributes.LOST) && (ttlMillis == 0 || !isOver(changed));
@@ -106,7 +106,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
 
     private static void requireAccepted(LeaseReplyAttributes changed) {
         if (changed.state().equals(LeaseReplyAttributes.BAD_VALUE)) {
-            throw new FlomException(ReturnCode.INVALID_OPTION, "the server refuses the time: " + changed.reason());
+            throw new FlomException(ReturnCode.INVALID_OPTION, "the server rejected the duration: " + changed.reason());
         }
     }
 
@@ -133,8 +133,8 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
         if (holder == null) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
-                    "server " + connection.server() + " does not say who holds resource '" + request.resource()
-                            + "': it is an earlier release, or its access rules deny this client the lock");
+                    "server " + connection.server() + " does not report the holder of resource '" + request.resource()
+                            + "': it runs an earlier release, or its access rules deny this client the lock");
         }
         return holder.isEmpty() ? Optional.empty() : Optional.of(EscapedText.plain(holder));
     }

@@ -125,7 +125,7 @@ final class LockAcquirer {
             if (end.isProtocolError()) {
                 throw new FlomException(end.code(), what);
             }
-            String since = ", and no server took the request again within " + Times.millis(settings.reconnectTimeout())
+            String since = ", and no server accepted the request again within " + Times.millis(settings.reconnectTimeout())
                     + " ms";
             failover.onQueueLost(connection.server(), new FlomException(end.code(), what + since), System.nanoTime());
         } else if (isNew || !connection.isFlomd() || end.isDraining()) {

@@ -131,7 +131,7 @@ final class LockFuture extends CompletableFuture<HeldLock> {
 
     private synchronized HeldLock handOut(HeldLock lock) {
         if (isAbandoned && lock != null) {
-            throw new CancellationException("the lock was released, because all stages that awaited it had ended");
+            throw new CancellationException("the lock was released, because all stages that awaited it had already completed");
         }
         receivers++;
         return lock;

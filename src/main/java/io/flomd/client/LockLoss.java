@@ -9,7 +9,7 @@ package io.flomd.client;
 public record LockLoss(Kind kind, String detail) {
     /** Describes a lock that counts as lost because no server has confirmed it since this host woke from sleep. */
     public static final LockLoss UNCONFIRMED =
-            new LockLoss(Kind.CONNECTION_BROKEN, "no server has confirmed it since this host slept");
+            new LockLoss(Kind.CONNECTION_BROKEN, "no server has confirmed it since this host was suspended");
 
     static final LockLoss CLOSED = new LockLoss(Kind.CLOSED_BY_CLIENT, "this client was closed while it held the lock");
 

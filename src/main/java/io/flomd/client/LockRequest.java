@@ -103,7 +103,7 @@ public final class LockRequest {
         try {
             return of(ResourceName.of(resource));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + "; LockRequest.ofText takes any text for one lock", e);
+            throw new IllegalArgumentException(e.getMessage() + "; use LockRequest.ofText to name a lock with arbitrary text", e);
         }
     }
 
@@ -244,7 +244,7 @@ public final class LockRequest {
      */
     public LockRequest withPriority(int priority) {
         if (priority < 0 || priority > MAX_PRIORITY) {
-            throw new IllegalArgumentException("priority " + priority + " is not 0 to " + MAX_PRIORITY);
+            throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + MAX_PRIORITY);
         }
         return with(new RequestOptions(priority, group(), reason(), options.beside()));
     }
@@ -258,7 +258,7 @@ public final class LockRequest {
     public LockRequest withGroup(String group) {
         if (group.isEmpty() || group.length() > MAX_GROUP_LENGTH) {
             throw new IllegalArgumentException(
-                    "group '" + group + "' does not have 1 to " + MAX_GROUP_LENGTH + " characters");
+                    "group '" + group + "' must have 1 to " + MAX_GROUP_LENGTH + " characters");
         }
         return with(new RequestOptions(priority(), group, reason(), options.beside()));
     }
@@ -329,7 +329,7 @@ public final class LockRequest {
         if (!key.matches("[A-Za-z0-9_-]{22,64}")) {
             // Do not include the key in the error message, because it may be a mistyped secret.
             throw new IllegalArgumentException(
-                    "a key has 22 to 64 letters, digits, _ or -, but this one has " + key.length() + " characters");
+                    "a key must consist of 22 to 64 letters, digits, _ or -; this one has " + key.length() + " characters");
         }
     }
 
@@ -350,7 +350,7 @@ public final class LockRequest {
                 if (part.resource().type().hasModes()) {
                     tokens.add(part.token()
                             .orElseThrow(() -> new IllegalArgumentException(
-                                    "the lock on '" + part.resource() + "' has no fencing token to name it by")));
+                                    "the lock on '" + part.resource() + "' has no fencing token to identify it")));
                 }
             }
         }
@@ -382,7 +382,7 @@ public final class LockRequest {
         for (LockRequest other : more) {
             if (!other.terms.equals(RequestTerms.DEFAULT)) {
                 throw new IllegalArgumentException("request for resource '" + other.resource()
-                        + "' has times or an owner: they are those of all locks, as in a.and(b).notWaiting()");
+                        + "' has its own time limits or owner; set them on the combined request, as in a.and(b).notWaiting()");
             }
             joined = joined.and(other.options);
             for (RequestedLock part : other.sortedLocks()) {
@@ -395,7 +395,7 @@ public final class LockRequest {
     }
 
     static long millisToKeep(Duration time) {
-        return Times.atLeastOneMilli("time to keep the lock", time);
+        return Times.atLeastOneMilli("keep time", time);
     }
 
     /** Returns the resource. For a request for several locks, this is the one that was named first. */

@@ -19,9 +19,9 @@ final class Losses {
         String reason = state.reason() == null ? null : EscapedText.plain(state.reason());
         String why = reason == null ? "" : ": " + reason;
         String detail = switch (state.state()) {
-            case LeaseReplyAttributes.REVOKED -> "an operator took it at server " + server + why;
+            case LeaseReplyAttributes.REVOKED -> "an operator revoked it at server " + server + why;
             case LeaseReplyAttributes.PARENT_ENDED ->
-                reason == null ? "the lock under which it runs has ended" : reason;
+                reason == null ? "its parent lock is no longer held" : reason;
             default -> "server " + server + " no longer has it (" + state.state() + ")" + why;
         };
         ResourceName part = name == null || request.parts().size() == 1 ? null : ResourceName.ofBytesAsText(name);
@@ -29,7 +29,7 @@ final class Losses {
     }
 
     static String ofPart(ResourceName part, String detail) {
-        return "with resource '" + part + "': " + detail;
+        return "caused by resource '" + part + "': " + detail;
     }
 
     /**
@@ -37,7 +37,7 @@ final class Losses {
      */
     static String ofConnection(String server, LeaseReplyAttributes state, @Nullable String name) {
         ResourceName lock = name == null ? null : ResourceName.ofBytesAsText(name);
-        return "server " + server + " closed the connection, because an operator took "
+        return "server " + server + " closed the connection because an operator revoked "
                 + (lock == null ? "its locks" : "'" + lock + "'")
                 + (state.reason() == null ? "" : ": " + EscapedText.plain(state.reason()));
     }

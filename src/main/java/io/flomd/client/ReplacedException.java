@@ -15,7 +15,7 @@ public final class ReplacedException extends LockNotAcquiredException {
         super(
                 Reason.BUSY,
                 resource,
-                "a later request of its group has replaced it" + (successor == null ? "" : ": " + successor));
+                "replaced by a newer request of the same group" + (successor == null ? "" : ": " + successor));
         this.successor = successor;
     }
 
@@ -23,7 +23,7 @@ public final class ReplacedException extends LockNotAcquiredException {
         super(
                 code,
                 resource,
-                "a later request of its group has replaced it at server " + server
+                "replaced by a newer request of the same group at server " + server
                         + (successor == null ? "" : ": " + successor));
         this.successor = successor;
     }

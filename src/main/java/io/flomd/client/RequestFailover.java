@@ -215,7 +215,7 @@ final class RequestFailover {
             throw new FlomException(
                     ReturnCode.NETWORK_TIMEOUT,
                     "resource '" + request.resource()
-                            + "': a server ended before it answered, and the lock that it may have granted was not free again within "
+                            + "': a server failed before it responded, and the lock that it may have granted was not released within "
                             + Times.millis(settings.answerLimit(request)) + " ms");
         }
         return nextPauseNanos();

@@ -37,7 +37,7 @@ final class RequestRouter {
         requireLeaseIfNeeded(request);
         if (request.isOwnedByThread()) {
             throw new IllegalArgumentException(
-                    "resource '" + request.resource() + "': no thread owns a lock that is acquired asynchronously");
+                    "resource '" + request.resource() + "': a lock that is acquired asynchronously cannot be owned by a thread");
         }
         Call call = Call.begin(client.settings(), true);
         if (leaseManager == null || SeveralLocks.isOversized(request)) {
@@ -143,7 +143,7 @@ final class RequestRouter {
         if (leaseManager == null && request.needsLease()) {
             throw new IllegalArgumentException(
                     "resource '" + request.resource()
-                            + "': a lock that ends by itself or is kept needs a client with a lease (ClientSettings.Builder.lease)");
+                            + "': a hold time or keep time requires a client with a lease (ClientSettings.Builder.lease)");
         }
     }
 }

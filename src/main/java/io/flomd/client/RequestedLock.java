@@ -25,9 +25,9 @@ record RequestedLock(
                 && (resource.type() != ResourceType.SET
                         || !List.of(resource.body().split("\\.")).contains(element))) {
             throw new IllegalArgumentException("resource '" + resource + "' has no element '" + element
-                    + "': it needs a set that contains the element, such as 'red.green.blue'");
+                    + "': the resource must be a set that contains the element, such as 'red.green.blue'");
         } else if (element != null && quantity != 1) {
-            throw new IllegalArgumentException("quantity " + quantity + " is not 1, the only one for element '"
+            throw new IllegalArgumentException("quantity " + quantity + " must be 1 for element '"
                     + element + "' of set '" + resource + "'");
         }
     }
@@ -67,7 +67,7 @@ record RequestedLock(
         if (one.equals(other)) {
             throw new IllegalArgumentException("resource '" + one + "' is named twice: name it once"
                     + (one.type() == ResourceType.NUMERIC || one.type() == ResourceType.SET
-                            ? ", with the sum as quantity"
+                            ? ", with the total quantity"
                             : ""));
         }
         boolean isFirstAbove = other.isSameOrBelow(one);

@@ -48,7 +48,7 @@ public sealed interface ServerAddress {
         public Cluster {
             nodes = List.copyOf(nodes);
             if (nodes.isEmpty()) {
-                throw new IllegalArgumentException("a cluster has at least one node");
+                throw new IllegalArgumentException("a cluster must have at least one node");
             }
         }
 

@@ -20,7 +20,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
                 return;
             }
         }
-        throw new IllegalStateException("this Java has no trust manager for certificates");
+        throw new IllegalStateException("this Java runtime has no X.509 trust manager");
     }
 
     boolean hasAccepted() {

@@ -62,7 +62,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
                     "; upgrade it, because locks cannot safely be taken one by one for a request " + unsafe);
         } else if (unsafe != null) {
             throw new IllegalArgumentException("resource '" + request.resource() + "': a request " + unsafe
-                    + " can have at most " + MAX_PARTS + " locks, and a message of " + MAX_REQUEST_BYTES + " bytes");
+                    + " can have at most " + MAX_PARTS + " locks and a size of " + MAX_REQUEST_BYTES + " bytes");
         }
     }
 

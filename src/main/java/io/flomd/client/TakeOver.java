@@ -28,10 +28,10 @@ record TakeOver(
                 || request.isCompound()
                 || !request.resource().type().hasModes()) {
             throw new IllegalArgumentException("resource '" + request.resource()
-                    + "': only one lock, as /backup, can be taken over, and only for a reason");
+                    + "': a takeover requires a single plain lock, such as /backup, and a reason");
         } else if (!request.mayCreate()) {
             throw new IllegalArgumentException(
-                    "resource '" + request.resource() + "': a take-over creates the resource if it does not exist");
+                    "resource '" + request.resource() + "': a takeover always creates the resource if it does not exist");
         }
     }
 

@@ -98,7 +98,7 @@ final class TlsHandshake {
         try {
             return PeerNames.of(socket.getSession().getPeerCertificates()[0]);
         } catch (SSLPeerUnverifiedException e) {
-            throw new FlomException(ReturnCode.NO_CERTIFICATE, "server " + server + " showed no certificate", e);
+            throw new FlomException(ReturnCode.NO_CERTIFICATE, "server " + server + " presented no certificate", e);
         }
     }
 
@@ -113,7 +113,7 @@ final class TlsHandshake {
     private static FlomException late(String server, IOException e, Duration limit) {
         return new FlomException(
                 ReturnCode.SSL_CONNECT_ERROR,
-                "TLS handshake with server " + server + " was not done within " + Times.millis(limit) + " ms",
+                "TLS handshake with server " + server + " did not complete within " + Times.millis(limit) + " ms",
                 e);
     }
 

@@ -53,7 +53,7 @@ public final class EmbeddedServer implements AutoCloseable {
                 new DeadlineTimer(clock),
                 0,
                 deadlocks,
-                (where, cause) -> LOG.error("The lock service of this test is broken: {}", where, cause));
+                (where, cause) -> LOG.error("The embedded lock server failed: {}", where, cause));
         server = new BlockingSocketServer(engine, clock, new LeaseBounds(minTtl, maxTtl, maxHold));
         deadlocks.start(engine, new DeadlockLog());
     }
@@ -72,17 +72,17 @@ public final class EmbeddedServer implements AutoCloseable {
     private static final class DeadlockLog implements DeadlockDetector.Listener {
         @Override
         public void onEnded(Deadlock deadlock) {
-            LOG.debug("The lock service of this test has ended a deadlock: {}", deadlock);
+            LOG.debug("The embedded lock server resolved a deadlock: {}", deadlock);
         }
 
         @Override
         public void onReported(Deadlock deadlock) {
-            LOG.warn("The lock service of this test has found a deadlock: {}", deadlock);
+            LOG.warn("The embedded lock server detected a deadlock: {}", deadlock);
         }
 
         @Override
         public void onTooManySteps() {
-            LOG.warn("The lock service of this test has too many waiters to find all deadlocks");
+            LOG.warn("The embedded lock server has too many waiters to detect all deadlocks");
         }
     }
 }

@@ -211,6 +211,6 @@ public final class JsonReader {
 
     private IOException unexpected() throws IOException {
         return new IOException(
-                peek() == END ? "the JSON text is incomplete" : "the text is not JSON at character " + (position + 1));
+                peek() == END ? "the JSON text is incomplete" : "invalid JSON at character " + (position + 1));
     }
 }

@@ -65,7 +65,7 @@ public enum LockMode {
      */
     public static LockMode ofCode(int code) {
         if (!isCode(code)) {
-            throw new IllegalArgumentException("lock mode " + code + " is not one of 0 to 5");
+            throw new IllegalArgumentException("lock mode " + code + " is not between 0 and 5");
         }
         return BY_CODE[code];
     }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public enum ResourceKind {
-    LOCK("any text that is not empty"),
-    SEMAPHORE("any text and a positive number of permits in brackets, such as etl_pool[2]"),
-    SET("two or more elements with dots between them, each of letters and digits with a letter first: red.green");
+    LOCK("any non-empty text"),
+    SEMAPHORE("any text followed by a positive number of permits in brackets, such as etl_pool[2]"),
+    SET("two or more alphanumeric elements that start with a letter, separated by dots, such as red.green");
 
     private final String allowed;
 

@@ -19,9 +19,9 @@ final class SemaphoreName {
     static ResourceName of(String text, int permits) {
         if (text.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the name of a semaphore is empty, and must have at least one character");
+                    "the name of a semaphore must not be empty");
         } else if (permits < 1) {
-            throw new IllegalArgumentException("a semaphore has " + permits + " permits, and must have at least 1");
+            throw new IllegalArgumentException("a semaphore must have at least 1 permit, not " + permits);
         }
         String body = text.length() > 1 && text.startsWith("/") ? text.substring(1) : text;
         StringBuilder name = new StringBuilder();

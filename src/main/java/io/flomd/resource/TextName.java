@@ -43,7 +43,7 @@ public final class TextName {
      */
     public static ResourceName of(String text) {
         if (text.isEmpty()) {
-            throw new IllegalArgumentException("the name of a lock is empty, and must have at least one character");
+            throw new IllegalArgumentException("the name of a lock must not be empty");
         }
         ResourceName asItIs = ResourceName.ofBytes(text.getBytes(StandardCharsets.UTF_8));
         return asItIs != null && isOneLock(asItIs.type()) && asItIs.text().equals(text) ? asItIs : path("/", text);
@@ -61,8 +61,8 @@ public final class TextName {
             begin.append('/');
         }
         if (begin.length() > MAX_BEGINNING) {
-            throw new IllegalArgumentException("the path '" + begin + "' has " + begin.length()
-                    + " bytes, and names can be made in one of at most " + MAX_BEGINNING);
+            throw new IllegalArgumentException("the parent path '" + begin + "' has " + begin.length()
+                    + " bytes, but the limit is " + MAX_BEGINNING);
         }
         return path(begin.toString(), notEmpty(levels.get(levels.size() - 1), levels));
     }
@@ -70,7 +70,7 @@ public final class TextName {
     private static String notEmpty(String level, List<String> levels) {
         if (level.isEmpty()) {
             throw new IllegalArgumentException(
-                    "the path of " + levels + " has an empty level, and each must have at least one character");
+                    "the path of " + levels + " must not have an empty level");
         }
         return level;
     }
@@ -140,7 +140,7 @@ public final class TextName {
             MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
             return HEX.formatHex(sha256.digest(level.getBytes(StandardCharsets.ISO_8859_1)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

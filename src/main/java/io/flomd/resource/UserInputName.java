@@ -56,17 +56,17 @@ public final class UserInputName {
             return null;
         }
         if (text.isBlank()) {
-            return "the name is empty: write what is to run alone, as in -r /backup";
+            return "the name is empty: specify a lock name, as in -r /backup";
         }
         String shown = "'" + EscapedText.of(text) + "'";
         if (text.startsWith("/")) {
             return shown + " is not a path: " + mistakeInPath(text);
         }
         if (TextFileDecoder.isQuoted(text)) {
-            return shown + " has quotes around it, which would be a part of the name: leave them out";
+            return shown + " is enclosed in quotes, which would become part of the name: remove them";
         }
         if (!text.strip().equals(text)) {
-            return shown + " begins or ends with a blank: write '" + EscapedText.of(text.strip()) + "'";
+            return shown + " begins or ends with whitespace: write '" + EscapedText.of(text.strip()) + "'";
         }
         String form = intendedForm(text);
         return form == null ? null : shown + " is not " + form + "; " + oneLock(text);
@@ -74,11 +74,11 @@ public final class UserInputName {
 
     private static String mistakeInPath(String text) {
         if (text.indexOf('\\') >= 0 || text.indexOf('\n') >= 0 || text.indexOf('\0') >= 0) {
-            return "it must not have a backslash, a line break or a zero byte";
+            return "it must not contain a backslash, a line break or a NUL byte";
         }
         String path = text.replaceAll("//+", "/");
         String shorter = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
-        return "each slash needs a name behind it: write '" + (shorter.isEmpty() ? "/backup" : EscapedText.of(shorter))
+        return "each slash must be followed by a name: write '" + (shorter.isEmpty() ? "/backup" : EscapedText.of(shorter))
                 + "'";
     }
 
@@ -88,18 +88,18 @@ public final class UserInputName {
      */
     private static @Nullable String intendedForm(String text) {
         if (text.startsWith("_t_") || text.startsWith("_T_")) {
-            return "a timestamp, which has a format of letters, digits, %, #, . and :, and how many may hold it at once: _t_%H:%M[1]";
+            return "a timestamp, which needs a format (letters, digits, %, #, . and :) and a maximum number of holders, as in _t_%H:%M[1]";
         }
         if (text.startsWith("_s_") || text.startsWith("_S_")) {
-            return "a sequence, which has letters and digits, a letter first, and how many may hold it at once: _s_invoice[1]";
+            return "a sequence, which needs a name (a letter, then letters or digits) and a maximum number of holders, as in _s_invoice[1]";
         }
         if ((text.indexOf('[') >= 0 || text.indexOf(']') >= 0) && semaphore(text) == null) {
-            return "a resource with units, which has a name and their number in brackets: licences[5]";
+            return "a semaphore, which needs a name and a number of units in brackets, as in licences[5]";
         }
         return null;
     }
 
     private static String oneLock(String text) {
-        return "one lock of this name is '" + EscapedText.of(TextName.of(text).text()) + "'";
+        return "for a lock with this name, use '" + EscapedText.of(TextName.of(text).text()) + "'";
     }
 }

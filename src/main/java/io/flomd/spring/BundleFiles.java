@@ -27,7 +27,7 @@ final class BundleFiles {
         PemSslBundleProperties pem = Binder.get(environment)
                 .bind(prefix, PemSslBundleProperties.class)
                 .orElseThrow(() -> new IllegalArgumentException(FlomClientProperties.PREFIX + ".tls-bundle '" + bundle
-                        + "': there is no " + prefix + "; the client takes bundles of PEM files"));
+                        + "': " + prefix + " is not defined; the client supports only PEM bundles"));
         return ClientTls.of(new TlsFiles(
                         file(
                                 loader,
@@ -47,15 +47,15 @@ final class BundleFiles {
     private static Path file(ResourceLoader loader, String key, @Nullable String location) {
         if (location == null || location.isBlank() || location.startsWith("-----")) {
             throw new IllegalArgumentException(
-                    key + (location == null || location.isBlank() ? " is missing" : " is the text of a file")
-                            + ", and must be the path of a PEM file, for example file:/etc/tls/tls.crt");
+                    key + (location == null || location.isBlank() ? " is missing" : " has inline content")
+                            + "; it must be the path of a PEM file, for example file:/etc/tls/tls.crt");
         }
         try {
             return loader.getResource(location.contains(":") ? location : "file:" + location)
                     .getFile()
                     .toPath();
         } catch (IOException e) {
-            throw new IllegalArgumentException(key + " '" + location + "' is no file: " + e.getMessage(), e);
+            throw new IllegalArgumentException(key + " '" + location + "' is not a file: " + e.getMessage(), e);
         }
     }
 }

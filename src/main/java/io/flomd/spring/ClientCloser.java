@@ -58,7 +58,7 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
             try {
                 client.close();
             } catch (RuntimeException e) {
-                LOG.warn("A client was closed, and one of its listeners failed", e);
+                LOG.warn("A listener failed while its client was closing", e);
             }
         }
     }

@@ -65,7 +65,7 @@ public record FlomClientProperties(
     @ConstructorBinding
     public FlomClientProperties {
         if (registry.isBlank()) {
-            throw new IllegalArgumentException(PREFIX + ".registry is empty, and must name a registry");
+            throw new IllegalArgumentException(PREFIX + ".registry must not be empty");
         }
     }
 
@@ -121,7 +121,7 @@ public record FlomClientProperties(
      */
     ServerAddress address() {
         if (server.isBlank()) {
-            throw new IllegalArgumentException(PREFIX + ".server is empty, and must name a host");
+            throw new IllegalArgumentException(PREFIX + ".server is empty; it must name a host");
         } else if (server.startsWith("/")) {
             return new ServerAddress.Unix(Path.of(server));
         } else if (!server.startsWith(MULTICAST)) {
@@ -130,7 +130,7 @@ public record FlomClientProperties(
         if (hosts(server.substring(MULTICAST.length())) instanceof ServerAddress.Tcp one) {
             return new ServerAddress.Multicast(one.host(), one.port());
         }
-        throw new IllegalArgumentException(PREFIX + ".server '" + server + "' names several groups, and must name one");
+        throw new IllegalArgumentException(PREFIX + ".server '" + server + "' must name only one multicast group");
     }
 
     private ServerAddress hosts(String text) {
@@ -141,8 +141,8 @@ public record FlomClientProperties(
         for (ServerAddress.Tcp one : all) {
             if (!HOST.matcher(one.host()).matches() || one.port() < 1 || one.port() > MAX_PORT) {
                 throw new IllegalArgumentException(
-                        PREFIX + ".server '" + server + "': '" + one + "' is no host with a port of 1 to " + MAX_PORT
-                                + ", as locks1, locks1:28015 or [2001:db8::1]:28015");
+                        PREFIX + ".server '" + server + "': '" + one + "' is not a host with an optional port from 1 to " + MAX_PORT
+                                + ", such as locks1, locks1:28015 or [2001:db8::1]:28015");
             }
         }
         return address;

@@ -25,7 +25,7 @@ public class FlomMetersAutoConfiguration {
     MeterBinder flomLeaseMeter(ObjectProvider<FlomClient> client) {
         return registry -> TimeGauge.builder("flom.client.lease.left", () -> leftMillis(client), TimeUnit.MILLISECONDS)
                 .description(
-                        "How long the locks of this application are sure to live if no server answers; no number while it has no lease")
+                        "Time for which this application's locks remain valid if no server responds; NaN while it has no lease")
                 .register(registry);
     }
 

@@ -42,7 +42,7 @@ abstract class KeyLockRegistry<L extends Lock> implements RenewableLockRegistry<
      */
     ResourceName resource(Object key) {
         if (!(key instanceof String text)) {
-            throw new IllegalArgumentException("the key of a lock is a String, and not "
+            throw new IllegalArgumentException("the lock key must be a String, not "
                     + (key == null ? "null" : "a " + key.getClass().getName()));
         }
         return TextName.path(List.of(PARENT, name, text));

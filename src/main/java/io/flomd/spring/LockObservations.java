@@ -31,7 +31,7 @@ record LockObservations(ObservationRegistry registry, String kind) {
                     .highCardinalityKeyValue("resource", request.resource().text())
                     .start();
         } catch (RuntimeException e) {
-            LOG.debug("{} is not observed", phase, e);
+            LOG.debug("Cannot record observation {}", phase, e);
             return Observation.NOOP;
         }
     }
@@ -45,7 +45,7 @@ record LockObservations(ObservationRegistry registry, String kind) {
         try {
             observation.lowCardinalityKeyValue("outcome", outcome).stop();
         } catch (RuntimeException e) {
-            LOG.debug("{} is not observed", observation, e);
+            LOG.debug("Cannot record observation {}", observation, e);
         }
     }
 }

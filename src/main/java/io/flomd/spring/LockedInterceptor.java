@@ -96,7 +96,7 @@ final class LockedInterceptor implements MethodInterceptor {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             CancellationException cancelled =
-                    new CancellationException("interrupted while it waited for resource '" + request.resource() + "'");
+                    new CancellationException("interrupted while waiting for resource '" + request.resource() + "'");
             cancelled.initCause(e);
             throw cancelled;
         }

@@ -124,7 +124,7 @@ final class LockedMethod {
     private void checkCall() {
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
             throw new IllegalArgumentException(
-                    "a private, static or final method would run without the lock, because no proxy can stand before it");
+                    "a private, static or final method would run without the lock, because a proxy cannot intercept it");
         }
     }
 
@@ -140,17 +140,17 @@ final class LockedMethod {
                     .matcher(constant)
                     .find()) {
                 throw new IllegalArgumentException("name '" + constant + "' has " + argument
-                        + " as text, the same for each argument; write #{" + argument + "}");
+                        + " as literal text, which is the same for every call; write #{" + argument + "}");
             }
         }
     }
 
     private void checkResult(Class<?> type) {
         if (onBusy == Locked.OnBusy.SKIP && type.isPrimitive() && type != void.class) {
-            throw new IllegalArgumentException("with onBusy = SKIP the result may be null, which no " + type + " is");
+            throw new IllegalArgumentException("onBusy = SKIP may return null, so the return type cannot be " + type);
         } else if (isSuspending()) {
             throw new IllegalArgumentException(
-                    "a suspend function returns to its caller before its work is done, and the lock would end then; lock a function that calls it in runBlocking");
+                    "a suspend function returns before its work is done, so the lock would be released too early; lock a function that calls it in runBlocking");
         }
         ResolvableType result = ResolvableType.forMethodReturnType(method);
         boolean isAwaited = isAsync() && Future.class.isAssignableFrom(type);
@@ -166,8 +166,8 @@ final class LockedMethod {
         if (Future.class.isAssignableFrom(type)
                 || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null
                 || isAny(type, DEFERRED_RESULTS)) {
-            throw new IllegalArgumentException("the lock would end before the work, which a " + type.getSimpleName()
-                    + " does after the method has returned; lock what does the work");
+            throw new IllegalArgumentException("the lock would be released too early, because a " + type.getSimpleName()
+                    + " does its work after the method returns; lock the code that does the work");
         }
     }
 
@@ -213,7 +213,7 @@ final class LockedMethod {
         }
         if (time == null) {
             throw new IllegalArgumentException(
-                    what + " '" + resolved + "' is no duration with a unit, as 10s or PT10S");
+                    what + " '" + resolved + "' is not a duration with a unit, such as 10s or PT10S");
         }
         if (time.isNegative()) {
             throw new IllegalArgumentException(what + " '" + resolved + "' is negative");

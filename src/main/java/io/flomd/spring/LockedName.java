@@ -100,9 +100,9 @@ final class LockedName {
         }
         if (text == null || text.isEmpty()) {
             throw new IllegalArgumentException(
-                    "name '" + template + "': '" + part.getExpressionString() + "' gives "
-                            + (text == null ? "null" : "an empty text")
-                            + ", so the lock would have another name. Names of parameters are known if javac has -parameters; #p0 is the first");
+                    "name '" + template + "': '" + part.getExpressionString() + "' evaluates to "
+                            + (text == null ? "null" : "an empty string")
+                            + ", so the lock would have the wrong name. Parameter names require javac -parameters; #p0 refers to the first parameter");
         }
         return text;
     }
@@ -125,7 +125,7 @@ final class LockedName {
                     : super.convert(ordered, TypeDescriptor.forObject(ordered), targetType);
             if (source != null && ObjectUtils.identityToString(source).equals(converted)) {
                 throw new ConversionFailedException(
-                        sourceType, targetType, source, new IllegalArgumentException("its class has no toString()"));
+                        sourceType, targetType, source, new IllegalArgumentException("its class does not override toString()"));
             }
             return converted;
         }

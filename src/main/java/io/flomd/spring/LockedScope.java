@@ -45,7 +45,7 @@ public final class LockedScope {
         }
         List<SharedLock> ofTransactions = ThreadLocks.ofThread().locks;
         if (ofTransactions.isEmpty()) {
-            throw new IllegalStateException("this thread runs no @Locked method");
+            throw new IllegalStateException("this thread is not running a @Locked method");
         }
         return List.of(ofTransactions.get(ofTransactions.size() - 1));
     }

@@ -119,7 +119,7 @@ class RegistryLock implements Lock {
 
     private void throwIfInterrupted() throws InterruptedException {
         if (Thread.interrupted()) {
-            throw new InterruptedException("before asking for " + this);
+            throw new InterruptedException("interrupted before requesting " + this);
         }
     }
 
@@ -151,7 +151,7 @@ class RegistryLock implements Lock {
         Reentry reentry = lockAgain(ttl);
         if (reentry == Reentry.LOST) {
             throw new ConcurrentModificationException(
-                    this + " was lost since this thread locked it: another thread may hold it");
+                    this + " was lost after this thread locked it: another thread may hold it");
         }
         return reentry == Reentry.AGAIN;
     }
@@ -220,7 +220,7 @@ class RegistryLock implements Lock {
 
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("a distributed lock has no conditions");
+        throw new UnsupportedOperationException("distributed locks do not support conditions");
     }
 
     @Override

@@ -96,7 +96,7 @@ final class RunningJobs implements SmartLifecycle {
     private void requireOpen() {
         Thread thread = Thread.currentThread();
         if (isClosing && jobs.stream().noneMatch(job -> job.thread == thread && job.stage != Stage.WAITING)) {
-            throw new CancellationException("the job does not start, because the application shuts down");
+            throw new CancellationException("the job was not started because the application is shutting down");
         }
     }
 

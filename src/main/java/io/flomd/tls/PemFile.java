@@ -59,7 +59,7 @@ final class PemFile {
             String end = DASHES + "END " + kind + DASHES;
             int endAt = text.indexOf(DASHES, bodyAt);
             if (bodyAt < kindAt || endAt < 0 || !text.startsWith(end, endAt)) {
-                throw new TlsFileException(role, file + " holds a block of PEM without an end", null);
+                throw new TlsFileException(role, file + " contains a PEM block without an END line", null);
             }
             blocks.add(new Block(kind, text.substring(bodyAt, endAt)));
             begin = endAt + end.length();
@@ -80,7 +80,7 @@ final class PemFile {
             }
         }
         if (certificates.isEmpty()) {
-            throw new TlsFileException(role, file + " holds no certificate in PEM (BEGIN CERTIFICATE)", null);
+            throw new TlsFileException(role, file + " contains no PEM certificate (BEGIN CERTIFICATE)", null);
         }
         return certificates;
     }
@@ -90,7 +90,7 @@ final class PemFile {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException e) {
-            throw new TlsFileException(role, file + " holds a broken certificate: " + e.getMessage(), e);
+            throw new TlsFileException(role, file + " contains an invalid certificate: " + e.getMessage(), e);
         }
     }
 
@@ -104,7 +104,7 @@ final class PemFile {
             if (kind.equals("ENCRYPTED PRIVATE KEY") || block.body().contains("ENCRYPTED")) {
                 throw new TlsFileException(
                         Role.PRIVATE_KEY,
-                        file + " holds a key with a pass phrase; allowed is one without"
+                        file + " contains an encrypted key; remove its passphrase"
                                 + " (openssl pkey -in FILE -out NEW-FILE)",
                         null);
             }
@@ -114,7 +114,7 @@ final class PemFile {
         }
         throw new TlsFileException(
                 Role.PRIVATE_KEY,
-                file + " holds no key in PEM (BEGIN PRIVATE KEY, BEGIN RSA PRIVATE KEY or BEGIN EC PRIVATE KEY)",
+                file + " contains no PEM private key (BEGIN PRIVATE KEY, BEGIN RSA PRIVATE KEY or BEGIN EC PRIVATE KEY)",
                 null);
     }
 
@@ -133,12 +133,12 @@ final class PemFile {
             }
             throw new TlsFileException(
                     Role.PRIVATE_KEY,
-                    file + " holds a broken key, or one of an unknown kind; allowed are "
+                    file + " contains an invalid or unsupported key; the supported types are "
                             + String.join(", ", KEY_KINDS),
                     null);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new TlsFileException(
-                    Role.PRIVATE_KEY, file + " holds a key that this Java cannot use: " + e.getMessage(), e);
+                    Role.PRIVATE_KEY, file + " contains a key that this Java runtime cannot use: " + e.getMessage(), e);
         }
     }
 
@@ -155,7 +155,7 @@ final class PemFile {
         try {
             return Base64.getMimeDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw new TlsFileException(role, file + " holds a broken block of base64: " + e.getMessage(), e);
+            throw new TlsFileException(role, file + " contains invalid Base64: " + e.getMessage(), e);
         }
     }
 
@@ -223,7 +223,7 @@ final class PemFile {
         /** Returns the start and end offsets of the content of the DER element at this offset. */
         private static int[] content(byte[] der, int at) {
             if (at + 2 > der.length) {
-                throw new IllegalArgumentException("it is cut");
+                throw new IllegalArgumentException("it is truncated");
             }
             int length = der[at + 1] & 0xFF;
             int begin = at + 2;
@@ -235,7 +235,7 @@ final class PemFile {
                 }
             }
             if (length < 0 || length > der.length - begin) {
-                throw new IllegalArgumentException("it is cut");
+                throw new IllegalArgumentException("it is truncated");
             }
             return new int[] {begin, begin + length};
         }

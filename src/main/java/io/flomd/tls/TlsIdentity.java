@@ -41,7 +41,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
         if (!belongTogether(chain.get(0).getPublicKey(), key)) {
             throw new TlsFileException(
                     TlsFileException.Role.PRIVATE_KEY,
-                    "the key in " + files.privateKey() + " is not that of the certificate in " + files.certificate(),
+                    "the key in " + files.privateKey() + " does not match the certificate in " + files.certificate(),
                     null);
         }
         return new TlsIdentity(chain, key, authorities);
@@ -88,7 +88,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
             factory.init(store, NO_PASS_PHRASE);
             return factory;
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java cannot keep a key: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot add the key to a key store: " + e.getMessage(), e);
         }
     }
 
@@ -102,7 +102,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
             factory.init(store);
             return factory;
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java cannot keep a certificate: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot add the certificate to a key store: " + e.getMessage(), e);
         }
     }
 
