@@ -225,7 +225,7 @@ def a_release_that_cannot_be_sent_is_a_warning(stage: Stage) -> None:
     driver.enter(stage.name, waitMs=60_000)
     stage.proxy.always = drop_request
     driver.leave()
-    eventually("a warning", lambda: "was not released" in stage.output())
+    eventually("a warning", lambda: "could not be released" in stage.output())
 
 
 @scenario(*DRIVERS)

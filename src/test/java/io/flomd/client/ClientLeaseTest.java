@@ -458,7 +458,7 @@ class ClientLeaseTest {
             extended.release();
             assertThatThrownBy(() -> client.acquire(LockRequest.of("t")).extend(LEASE))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("'t' does not end by itself");
+                    .hasMessageContaining("'t' has no hold time to extend");
         }
     }
 
@@ -490,7 +490,7 @@ class ClientLeaseTest {
                     .hasMessageContaining("keep=30000 is not allowed");
             assertThatThrownBy(() -> other.acquire(REQUEST.keepFor(LEASE)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("needs a client with a lease");
+                    .hasMessageContaining("requires a client with a lease");
         }
     }
 
@@ -509,7 +509,7 @@ class ClientLeaseTest {
             HeldLock unkept = other.acquire(REQUEST);
             assertThatThrownBy(() -> unkept.keepFor(LEASE))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("needs a client with a lease");
+                    .hasMessageContaining("requires a client with a lease");
             assertThatThrownBy(() -> unkept.keepFor(Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -666,10 +666,10 @@ class ClientLeaseTest {
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", old.port()))
                                 .lease(LEASE)
                                 .build())) {
-            assertThatThrownBy(client::connect).hasMessageContaining("has no leases");
+            assertThatThrownBy(client::connect).hasMessageContaining("does not support leases");
             assertThatThrownBy(() -> client.acquire(REQUEST))
                     .isInstanceOf(FlomException.class)
-                    .hasMessageContaining("has no leases");
+                    .hasMessageContaining("does not support leases");
             assertThat(old.received()).allSatisfy(message -> assertThat(message).doesNotContain("request="));
         }
     }

@@ -240,7 +240,7 @@ class ClientTlsTest {
                 FlomException failure =
                         catchThrowableOfType(FlomException.class, () -> client.acquire(LockRequest.of("r")));
                 assertThat(failure.code()).isEqualTo(ReturnCode.RECV_ERROR);
-                assertThat(failure).hasMessageEndingWith("speaks TLS, and this client is not set up for it");
+                assertThat(failure).hasMessageEndingWith("uses TLS, but this client is not configured for TLS");
             }
         }
     }
@@ -264,7 +264,7 @@ class ClientTlsTest {
                 try (FlomClient client = new FlomClient(patient)) {
                     assertThatThrownBy(() -> client.acquire(LockRequest.of("r")))
                             .isInstanceOf(FlomException.class)
-                            .hasMessageContaining("speaks TLS, and this client is not set up for it");
+                            .hasMessageContaining("uses TLS, but this client is not configured for TLS");
                 }
             }
         }
@@ -307,7 +307,7 @@ class ClientTlsTest {
                     new ConnectAttempt());
             TlsHandshake handshake = new TlsHandshake(ClientTls.of(good), ClientObserver.NONE);
             assertThatThrownBy(() -> handshake.over(tcp, "127.0.0.1", Duration.ofNanos(1)))
-                    .hasMessageContaining("not done within");
+                    .hasMessageContaining("did not complete within");
         }
     }
 

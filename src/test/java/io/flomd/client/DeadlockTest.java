@@ -35,7 +35,7 @@ class DeadlockTest extends ClientFixture {
             await().until(() -> waiters() == 1);
             assertThatThrownBy(b::lockInterruptibly)
                     .isInstanceOf(DeadlockException.class)
-                    .hasMessageContaining("a deadlock was ended at server 127.0.0.1:")
+                    .hasMessageContaining("deadlock detected at server 127.0.0.1:")
                     .hasMessageContaining(" has it and waits for 'a', which ");
             a.unlock();
             other.get(LIMIT.toSeconds(), TimeUnit.SECONDS);

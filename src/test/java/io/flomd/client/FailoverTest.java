@@ -317,7 +317,7 @@ class FailoverTest {
                     .cause()
                     .isInstanceOfSatisfying(
                             FlomException.class, e -> assertThat(e.code()).isEqualTo(ReturnCode.RECV_ERROR))
-                    .hasMessageContaining("no server took the request again within 300 ms");
+                    .hasMessageContaining("no server accepted the request again within 300 ms");
             assertThat(Duration.ofNanos(System.nanoTime() - beginNanos)).isGreaterThanOrEqualTo(limit);
         }
     }

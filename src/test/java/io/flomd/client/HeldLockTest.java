@@ -27,7 +27,7 @@ class HeldLockTest extends ClientFixture {
 
         await().atMost(LIMIT).until(() -> lock.loss() != null);
         assertThatThrownBy(lock::release)
-                .hasMessageContaining("an operator took")
+                .hasMessageContaining("an operator revoked")
                 .hasMessageEndingWith(": a test says so");
     }
 
@@ -81,7 +81,7 @@ class HeldLockTest extends ClientFixture {
         HeldLock lock = client.acquire(JOB);
         assertThatThrownBy(() -> lock.extend(LIMIT))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("needs a client with a lease");
+                .hasMessageContaining("requires a client with a lease");
         assertThat(lock.isHeld()).isTrue();
     }
 }

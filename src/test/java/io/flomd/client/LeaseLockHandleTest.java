@@ -191,7 +191,7 @@ class LeaseLockHandleTest extends ClientFixture {
             lock.unlock();
             assertThatThrownBy(() -> other.lock("r").tryLock(1, 1, TimeUnit.SECONDS))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("needs a client with a lease");
+                    .hasMessageContaining("requires a client with a lease");
         }
     }
 

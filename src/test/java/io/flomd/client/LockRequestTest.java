@@ -36,10 +36,10 @@ class LockRequestTest {
         assertThat(LockRequest.MAX_REASON_LENGTH).isEqualTo(AcquireOptions.MAX_REASON_LENGTH);
         String group = "x".repeat(LockRequest.MAX_GROUP_LENGTH);
         assertThat(PLAIN.withGroup(group).group()).isEqualTo(group);
-        assertRefused(() -> PLAIN.withGroup(group + "x"), "does not have 1 to 100 characters");
-        assertRefused(() -> PLAIN.withGroup(""), "group '' does not have 1 to 100 characters");
-        assertRefused(() -> PLAIN.withPriority(10), "priority 10 is not 0 to 9");
-        assertRefused(() -> PLAIN.withPriority(-1), "priority -1 is not 0 to 9");
+        assertRefused(() -> PLAIN.withGroup(group + "x"), "must have 1 to 100 characters");
+        assertRefused(() -> PLAIN.withGroup(""), "group '' must have 1 to 100 characters");
+        assertRefused(() -> PLAIN.withPriority(10), "priority 10 is not between 0 and 9");
+        assertRefused(() -> PLAIN.withPriority(-1), "priority -1 is not between 0 and 9");
         String reason = "x".repeat(LockRequest.MAX_REASON_LENGTH);
         assertThat(PLAIN.withReason(reason).reason()).isEqualTo(reason);
         assertThat(PLAIN.withReason(reason + "x").reason()).isEqualTo(reason);
@@ -48,7 +48,7 @@ class LockRequestTest {
     @Test
     void rejectsElementThatIsNotInResourceSet() {
         assertRefused(() -> PLAIN.withElement("blue"), "resource 'red.green' has no element 'blue'");
-        assertRefused(() -> LockRequest.ofText("red").withElement("red"), "it needs a set that contains the element");
+        assertRefused(() -> LockRequest.ofText("red").withElement("red"), "the resource must be a set that contains the element");
         assertRefused(() -> PLAIN.withQuantity(2).withElement("red"), "quantity 2 is not 1");
         assertRefused(() -> PLAIN.withElement("red").withQuantity(2), "quantity 2 is not 1");
     }

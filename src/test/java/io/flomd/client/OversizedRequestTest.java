@@ -41,7 +41,7 @@ class OversizedRequestTest extends ClientFixture {
                 .failsWithin(LIMIT)
                 .withThrowableThat()
                 .havingCause()
-                .withMessageMatching("resource 'host0.*': 3 connections ended before server .* answered the request, "
-                        + "which may be too long with \\d+ bytes \\(flom.server.max-message-bytes\\)");
+                .withMessageMatching("resource 'host0.*': 3 connections closed before server .* answered the request, "
+                        + "which may be too long at \\d+ bytes \\(flom.server.max-message-bytes\\)");
     }
 }

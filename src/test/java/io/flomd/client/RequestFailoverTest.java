@@ -222,7 +222,7 @@ class RequestFailoverTest {
         assertThat(failover.pauseForOwnGrant(BEGIN + seconds(6) - 1)).isPositive();
         assertThatThrownBy(() -> failover.pauseForOwnGrant(BEGIN + seconds(6)))
                 .isExactlyInstanceOf(FlomException.class)
-                .hasMessageContaining("not free again within 6000 ms");
+                .hasMessageContaining("not released within 6000 ms");
         assertThat(failover.isBlockedByOwnGrant(busy(Reason.BUSY, "anna@web1 backup.sh[4711]")))
                 .isFalse();
         assertThat(failover.isBlockedByOwnGrant(busy(Reason.BUSY, null))).isFalse();

@@ -60,7 +60,7 @@ class RequestOptionsTest extends ClientFixture {
                 .isInstanceOfSatisfying(
                         ReplacedException.class,
                         replaced -> assertThat(replaced.successor()).contains("@", "build 3"))
-                .hasMessageContaining("a later request of its group has replaced it at server 127.0.0.1:");
+                .hasMessageContaining("replaced by a newer request of the same group at server 127.0.0.1:");
         first.release();
         third.get(60, TimeUnit.SECONDS).release();
     }
@@ -104,8 +104,8 @@ class RequestOptionsTest extends ClientFixture {
                 assertThatThrownBy(() -> client.acquire(DEPLOY.withReason(reason)))
                         .isInstanceOf(LockNotAcquiredException.class)
                         .hasMessageContaining(
-                                "it does not know the options of this request, because it is of an earlier"
-                                        + " release, or its access rules do not let this client have the lock");
+                                "it runs an earlier release that does not support the options of this"
+                                        + " request, or its access rules deny this client the lock");
                 assertThat(old.received())
                         .hasSize(1)
                         .allSatisfy(message -> assertThat(message.getBytes(StandardCharsets.UTF_8))

@@ -55,7 +55,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
         unsafe.forEach((option, request) -> {
             assertThatThrownBy(() -> client.tryAcquire(request))
                     .isInstanceOf(LockNotAcquiredException.class)
-                    .hasMessageContaining("is FLoM or an earlier release")
+                    .hasMessageContaining("runs FLoM or an earlier release")
                     .hasMessageEndingWith(option);
             assertThat(client.acquireAsync(request))
                     .failsWithin(LIMIT)
@@ -80,7 +80,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     void keepsLockExclusiveWhenServerDoesNotSupportDowngrade(boolean hasLease) throws Exception {
         HeldLock lock = client(hasLease).acquire(A);
 
-        assertThatThrownBy(() -> lock.downgrade(LockMode.PR)).hasMessageContaining("does not downgrade the lock");
+        assertThatThrownBy(() -> lock.downgrade(LockMode.PR)).hasMessageContaining("cannot downgrade the lock");
 
         assertThat(lock.mode()).isEqualTo(LockMode.EX);
         assertThat(lock.isHeld()).isTrue();

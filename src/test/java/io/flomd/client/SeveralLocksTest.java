@@ -126,7 +126,7 @@ class SeveralLocksTest extends SeveralLocksContract {
             assertThat(part.reason()).isEqualTo("second");
         });
         assertThat(A.withReason("one").and(B.withReason("two")).reason()).isEqualTo("one; two");
-        assertRefused(() -> A.withGroup("x").and(B.withGroup("y")), "one group for all its locks");
+        assertRefused(() -> A.withGroup("x").and(B.withGroup("y")), "must have the same group");
     }
 
     @Test
@@ -134,7 +134,7 @@ class SeveralLocksTest extends SeveralLocksContract {
         LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keepFor(Duration.ofMinutes(1));
 
         assertRefused(
-                () -> client(true).acquireUninterruptibly(large), "at most 16 locks, and a message of 3000 bytes");
+                () -> client(true).acquireUninterruptibly(large), "at most 16 locks and a size of 3000 bytes");
     }
 
     @Test
@@ -142,11 +142,11 @@ class SeveralLocksTest extends SeveralLocksContract {
         assertRefused(() -> A.and(A), "resource 'a' is named twice: name it once");
         assertRefused(
                 () -> LockRequest.of("n[5]").and(LockRequest.of("n[5]").withQuantity(2)),
-                "name it once, with the sum as quantity");
+                "name it once, with the total quantity");
         assertRefused(
                 () -> LockRequest.ofText("/a/b").and(B, LockRequest.ofText("/a")),
                 "the lock on resource '/a' includes '/a/b': name only '/a'");
-        assertRefused(() -> A.and(B.notWaiting()), "they are those of all locks, as in a.and(b).notWaiting()");
+        assertRefused(() -> A.and(B.notWaiting()), "set them on the combined request, as in a.and(b).notWaiting()");
         assertRefused(() -> client(false).lock(A.and(B)), "use acquire");
     }
 

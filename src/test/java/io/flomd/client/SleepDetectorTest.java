@@ -101,7 +101,7 @@ class SleepDetectorTest extends ClientFixture {
             lock.unlock();
             assertThatThrownBy(lock::unlock)
                     .isInstanceOf(LockLostException.class)
-                    .hasMessageContaining("since this host slept");
+                    .hasMessageContaining("since this host was suspended");
             assertThat(other.tryAcquire(REQUEST.waitingAtMost(LIMIT))).isPresent();
         }
     }

@@ -68,11 +68,11 @@ class TextNameTest {
                 .hasSize(TextName.MAX_BYTES);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TextName.path(List.of("jobs", "")))
-                .withMessageContaining("has an empty level");
+                .withMessageContaining("must not have an empty level");
         TextName.path(List.of("-".repeat(132), "a"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TextName.path(List.of("-".repeat(133), "a")))
-                .withMessageEndingWith("has 135 bytes, and names can be made in one of at most 134");
+                .withMessageEndingWith("has 135 bytes, but the limit is 134");
     }
 
     @Test
@@ -100,7 +100,7 @@ class TextNameTest {
     void rejectsEmptyText() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.ofText(""))
-                .withMessage("the name of a lock is empty, and must have at least one character");
+                .withMessage("the name of a lock must not be empty");
     }
 
     @Test
@@ -108,7 +108,7 @@ class TextNameTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.of("order-42"))
                 .withMessageStartingWith("'order-42' is not a resource name")
-                .withMessageEndingWith("; LockRequest.ofText takes any text for one lock");
+                .withMessageEndingWith("; use LockRequest.ofText to name a lock with arbitrary text");
     }
 
     @Test

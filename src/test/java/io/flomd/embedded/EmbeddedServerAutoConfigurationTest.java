@@ -20,7 +20,7 @@ class EmbeddedServerAutoConfigurationTest {
     void failsStartupWhenNoTestIsRunning() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> EmbeddedServerAutoConfiguration.guard(new MockEnvironment(), false))
-                .withMessageContaining("no test runs")
+                .withMessageContaining("no test is running")
                 .withMessageContaining("flom.test.embedded");
     }
 
@@ -36,7 +36,7 @@ class EmbeddedServerAutoConfigurationTest {
         } finally {
             logger.detachAppender(log);
         }
-        assertThat(log.list).singleElement().asString().contains("[WARN]", "exclude no other instance");
+        assertThat(log.list).singleElement().asString().contains("[WARN]", "do not exclude other instances");
     }
 
     @Test

@@ -211,7 +211,7 @@ class AutoConfigurationTest {
                                 .rootCause()
                                 .hasMessageStartingWith("flom.client.server '" + server + "': '")
                                 .hasMessageEndingWith(
-                                        "' is no host with a port of 1 to 65535, as locks1, locks1:28015 or [2001:db8::1]:28015"));
+                                        "' is not a host with an optional port from 1 to 65535, such as locks1, locks1:28015 or [2001:db8::1]:28015"));
     }
 
     @ParameterizedTest
@@ -251,7 +251,7 @@ class AutoConfigurationTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .rootCause()
-                        .hasMessageContaining("keystore.certificate is the text of a file"));
+                        .hasMessageContaining("keystore.certificate has inline content"));
     }
 
     @Test

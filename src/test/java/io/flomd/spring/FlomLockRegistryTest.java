@@ -104,7 +104,7 @@ class FlomLockRegistryTest {
     void rejectsEmptyAndNonStringKeys() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> registry.obtain(7))
-                .withMessage("the key of a lock is a String, and not a java.lang.Integer");
+                .withMessage("the lock key must be a String, not a java.lang.Integer");
         assertThatIllegalArgumentException().isThrownBy(() -> registry.obtain(""));
     }
 

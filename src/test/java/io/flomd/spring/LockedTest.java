@@ -290,10 +290,10 @@ class LockedTest {
     void rejectsNullOrEmptyArgument() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.change("", () -> ""))
-                .withMessageContaining("name '/orders/#{#id}': '#id' gives an empty text");
+                .withMessageContaining("name '/orders/#{#id}': '#id' evaluates to an empty string");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.change(null, () -> ""))
-                .withMessageContaining("gives null");
+                .withMessageContaining("evaluates to null");
     }
 
     /**
@@ -513,7 +513,7 @@ class LockedTest {
                 return ResponseEntity.ok().build();
             }
         }
-        assertRefused(Wrapped.class, "the lock would end before the work, which a Publisher does");
+        assertRefused(Wrapped.class, "the lock would be released too early, because a Publisher does");
         class Number {
             @Locked(value = "x", onBusy = Locked.OnBusy.SKIP)
             public int number() {
@@ -524,20 +524,20 @@ class LockedTest {
             @Locked("/orders/#{")
             public void name() {}
         }
-        assertRefused(Bad.class, "waitFor 'soon' is no duration with a unit, as 10s or PT10S");
-        assertRefused(NoUnit.class, "keepFor '10' is no duration with a unit");
-        assertRefused(Late.class, "the lock would end before the work");
+        assertRefused(Bad.class, "waitFor 'soon' is not a duration with a unit, such as 10s or PT10S");
+        assertRefused(NoUnit.class, "keepFor '10' is not a duration with a unit");
+        assertRefused(Late.class, "the lock would be released too early");
         for (Method method : LateResults.class.getDeclaredMethods()) {
             assertThatIllegalArgumentException()
                     .as(method.getName())
                     .isThrownBy(() -> new LockedMethods(beans).find(method, LateResults.class))
                     .withMessageContaining(
                             method.getName().equals("suspending")
-                                    ? "a suspend function returns to its caller before its work is done"
-                                    : "the lock would end before the work, which a "
+                                    ? "a suspend function returns before its work is done"
+                                    : "the lock would be released too early, because a "
                                             + method.getReturnType().getSimpleName() + " does");
         }
-        assertRefused(Number.class, "the result may be null, which no int is");
+        assertRefused(Number.class, "may return null, so the return type cannot be int");
         assertRefused(Name.class, "name '/orders/#{'");
     }
 
@@ -578,10 +578,10 @@ class LockedTest {
             @Locked(value = "/a", and = "/a/b")
             public void run() {}
         }
-        assertRefused(Urgent.class, "priority 10 is not 0 to 9");
+        assertRefused(Urgent.class, "priority 10 is not between 0 and 9");
         assertRefused(Twice.class, "the lock on resource '/a' includes '/a/b'");
         assertRefused(NoTime.class, "hold time PT0S is less than a millisecond");
-        assertRefused(NoLevel.class, "has an empty level");
+        assertRefused(NoLevel.class, "must not have an empty level");
     }
 
     @Test
@@ -594,7 +594,7 @@ class LockedTest {
             @Locked("/orders/#idle")
             public void change(String id) {}
         }
-        assertRefused(Text.class, "name '/orders/#id' has #id as text, the same for each argument; write #{#id}");
+        assertRefused(Text.class, "name '/orders/#id' has #id as literal text, which is the same for every call; write #{#id}");
         assertThat(new LockedMethods(beans).find(Number.class.getDeclaredMethods()[0], Number.class))
                 .isNotNull();
     }
@@ -614,7 +614,7 @@ class LockedTest {
         LockedAdvisor advisor = new LockedAdvisor(beans);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AopUtils.canApply(advisor.getPointcut(), Mixed.class))
-                .withMessageContaining("nameless(): the path of [orders, ] has an empty level");
+                .withMessageContaining("nameless(): the path of [orders, ] must not have an empty level");
     }
 
     private void assertRefused(Class<?> type, String why) {

@@ -197,7 +197,7 @@ class LockedTransactionTest {
                                     call.run();
                                 }
                             })
-                            .withMessageContaining("since this host slept");
+                            .withMessageContaining("since this host was suspended");
                     place.thaw();
                 });
         place.close();

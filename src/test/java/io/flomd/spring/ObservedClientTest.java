@@ -117,6 +117,6 @@ class ObservedClientTest {
             place.begin(server.address().getPort());
             assertThat(isInterrupted).succeedsWithin(Instance.LIMIT).isEqualTo(true);
         }
-        assertThat(lines("/log/retried")).singleElement().asString().contains("waits for a server");
+        assertThat(lines("/log/retried")).singleElement().asString().contains("is waiting for a server");
     }
 }

@@ -97,20 +97,20 @@ class TlsIdentityTest {
         TlsFiles files = authority.files(CertificateBuilder::ecp256);
         // Created with openssl ecparam -genkey -name prime256v1.
         Files.writeString(files.privateKey(), Sec1Sample.PEM);
-        assertThatThrownBy(() -> TlsIdentity.load(files)).hasMessageContaining("is not that of the certificate");
+        assertThatThrownBy(() -> TlsIdentity.load(files)).hasMessageContaining("does not match the certificate");
         assertThat(PemFile.privateKey(files.privateKey()).getAlgorithm()).isEqualTo("EC");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            CERTIFICATE    | ''                                             | holds no certificate in PEM
+            CERTIFICATE    | ''                                             | contains no PEM certificate
             CERTIFICATE    | absent                                         | cannot be read
-            CERTIFICATE    | -----BEGIN CERTIFICATE-----~AAAA~-----END CERTIFICATE----- | holds a broken certificate
-            CERTIFICATE    | -----BEGIN CERTIFICATE-----~A~-----END CERTIFICATE-----    | holds a broken
-            CA_CERTIFICATE | hello                                          | holds no certificate in PEM
-            PRIVATE_KEY    | -----BEGIN CERTIFICATE-----~AAAA~-----END CERTIFICATE----- | holds no key in PEM
-            PRIVATE_KEY    | -----BEGIN PRIVATE KEY-----~AAAA~-----END PRIVATE KEY-----  | holds a broken key
-            PRIVATE_KEY    | -----BEGIN EC PRIVATE KEY-----~MIIB~-----END EC PRIVATE KEY----- | it is cut
+            CERTIFICATE    | -----BEGIN CERTIFICATE-----~AAAA~-----END CERTIFICATE----- | contains an invalid certificate
+            CERTIFICATE    | -----BEGIN CERTIFICATE-----~A~-----END CERTIFICATE-----    | contains invalid Base64
+            CA_CERTIFICATE | hello                                          | contains no PEM certificate
+            PRIVATE_KEY    | -----BEGIN CERTIFICATE-----~AAAA~-----END CERTIFICATE----- | contains no PEM private key
+            PRIVATE_KEY    | -----BEGIN PRIVATE KEY-----~AAAA~-----END PRIVATE KEY-----  | contains an invalid or unsupported key
+            PRIVATE_KEY    | -----BEGIN EC PRIVATE KEY-----~MIIB~-----END EC PRIVATE KEY----- | it is truncated
             PRIVATE_KEY    | -----BEGIN EC PRIVATE KEY-----~MAA=~-----END EC PRIVATE KEY----- | does not name its curve
             PRIVATE_KEY    | -----BEGIN ENCRYPTED PRIVATE KEY-----~AAAA~-----END ENCRYPTED PRIVATE KEY----- | pass phrase
             """)
@@ -140,7 +140,7 @@ class TlsIdentityTest {
         assertThatThrownBy(
                         () -> TlsIdentity.load(new TlsFiles(one.certificate(), two.privateKey(), one.caCertificate())))
                 .isInstanceOf(TlsFileException.class)
-                .hasMessageContaining("is not that of the certificate");
+                .hasMessageContaining("does not match the certificate");
     }
 
     @Test
@@ -153,7 +153,7 @@ class TlsIdentityTest {
             Files.writeString(files.caCertificate(), two.substring(0, length));
             assertThatThrownBy(() -> TlsIdentity.load(files))
                     .isInstanceOf(TlsFileException.class)
-                    .hasMessageContaining("holds a block of PEM without an end");
+                    .hasMessageContaining("contains a PEM block without an END line");
         }
         Files.writeString(files.caCertificate(), two);
         assertThat(TlsIdentity.load(files).authorities()).hasSize(2);
