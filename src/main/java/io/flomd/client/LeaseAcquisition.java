@@ -246,7 +246,7 @@ final class LeaseAcquisition {
         if (answer != null) {
             return Refusals.timeout(request, last.server(), answer);
         }
-        String unanswered = outage == null ? "no server responded" : String.valueOf(outage.getMessage());
+        String unanswered = outage == null ? "no server answered" : String.valueOf(outage.getMessage());
         return request.mayWait()
                 ? Refusals.timeout(request, unanswered)
                 : new FlomException(

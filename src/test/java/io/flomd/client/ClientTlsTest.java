@@ -292,7 +292,7 @@ class ClientTlsTest {
             FlomException failure =
                     catchThrowableOfType(FlomException.class, () -> client.acquire(LockRequest.of("r")));
             assertThat(failure.code()).isEqualTo(ReturnCode.SSL_CONNECT_ERROR);
-            assertThat(failure).hasMessageContaining("not done within 300 ms");
+            assertThat(failure).hasMessageContaining("did not complete within 300 ms");
         }
     }
 

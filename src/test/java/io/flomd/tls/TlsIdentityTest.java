@@ -112,7 +112,7 @@ class TlsIdentityTest {
             PRIVATE_KEY    | -----BEGIN PRIVATE KEY-----~AAAA~-----END PRIVATE KEY-----  | contains an invalid or unsupported key
             PRIVATE_KEY    | -----BEGIN EC PRIVATE KEY-----~MIIB~-----END EC PRIVATE KEY----- | it is truncated
             PRIVATE_KEY    | -----BEGIN EC PRIVATE KEY-----~MAA=~-----END EC PRIVATE KEY----- | does not name its curve
-            PRIVATE_KEY    | -----BEGIN ENCRYPTED PRIVATE KEY-----~AAAA~-----END ENCRYPTED PRIVATE KEY----- | pass phrase
+            PRIVATE_KEY    | -----BEGIN ENCRYPTED PRIVATE KEY-----~AAAA~-----END ENCRYPTED PRIVATE KEY----- | passphrase
             """)
     void reportsWhichFileIsWrongAndWhy(TlsFileException.Role role, String text, String problem) throws Exception {
         TlsFiles files = authority.files("4711");
@@ -194,7 +194,7 @@ class TlsIdentityTest {
             try {
                 PemFile.privateKey(files.privateKey());
             } catch (TlsFileException expected) {
-                assertThat(expected).hasMessageContaining("holds");
+                assertThat(expected).hasMessageContaining("contains");
             }
         }
     }
