@@ -107,7 +107,7 @@ class CertificatesTest {
             assertThatThrownBy(() -> called.replaceBy(new KeyManager[0], next.trust))
                     .hasMessageContaining("no X509ExtendedKeyManager was found");
             assertThatThrownBy(() -> called.replaceBy(next.keys, new TrustManager[0]))
-                    .hasMessageContaining("there is no X509TrustManager");
+                    .hasMessageContaining("no X509TrustManager was found");
             assertThat(ask(node, tls)).isEqualTo("yes");
         }
     }
