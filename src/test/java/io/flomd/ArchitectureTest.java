@@ -100,7 +100,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyRuleTypeHasAViolatingExample() {
+    void everyKindOfRuleIsTestedAgainstCodeThatViolatesIt() {
         List<String> unseen = new ArchitectureRules(TANGLED)
                 .all().keySet().stream()
                         .filter(rule -> !VIOLATIONS.containsKey(rule))
@@ -110,7 +110,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packageTableInAdrMatchesTheRules() throws IOException {
+    void packageDependenciesListedInAdrMatchArchitectureRules() throws IOException {
         Path page = Path.of("src/docs/adr/ADR-1.md");
         String text = Files.readString(page);
         String head = "| package | holds | may use |\n|---|---|---|\n";

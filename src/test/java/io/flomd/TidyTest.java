@@ -19,7 +19,7 @@ class TidyTest {
     private Path project;
 
     @Test
-    void projectSourceHasNoFindings() {
+    void projectSourceViolatesNoTidyRule() {
         Path root = Path.of("").toAbsolutePath();
         assertThat(root.resolve("src/main/java/io/flomd/table/LockTable.java")).exists();
         assertThat(TidyRules.findings(root)).isEmpty();
@@ -50,7 +50,7 @@ class TidyTest {
                 "name.toUpper" + "Case( )",
                 "map(String::toUpper" + "Case)"
             })
-    void reportsForbiddenTextInMainAndTestSource(String line) throws IOException {
+    void reportsForbiddenCodePatternsInBothMainAndTestSources(String line) throws IOException {
         write("src/main/java/io/flomd/table/package-info.java", INFO);
         write("src/main/java/io/flomd/table/A.java", "class A {\n" + line + "\n}\n");
         write("src/test/java/io/flomd/table/ATest.java", line);
@@ -61,7 +61,7 @@ class TidyTest {
     }
 
     @Test
-    void reportsUnitTestThatIsTaggedAsSystemTest() throws IOException {
+    void flagsSystemTagOnUnitTestButNotOnIntegrationTest() throws IOException {
         String tag = "@Tag" + "(\"system\")\n";
         write("src/test/java/io/flomd/table/AIT.java", tag);
         write("src/test/java/io/flomd/table/ATest.java", tag);

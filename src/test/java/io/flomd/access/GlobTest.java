@@ -65,7 +65,7 @@ class GlobTest {
     }
 
     @Test
-    void handlesPathologicalPatternOnVeryLongText() {
+    void matchesPatternWithManyWildcardsAgainstVeryLongText() {
         String pattern = "*a".repeat(127);
         byte[] text = bytes("a".repeat(1_000_000) + "b");
         assertThat(new Glob(pattern, false).matches(text)).isFalse();

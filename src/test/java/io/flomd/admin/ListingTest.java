@@ -79,7 +79,7 @@ class ListingTest {
     }
 
     @Test
-    void doesNotMergeResourcesWithInvalidUtf8Names() {
+    void listsResourcesSeparatelyWhenNamesDifferOnlyInInvalidUtf8Bytes() {
         LockSession session = locks.session();
         for (byte last : new byte[] {(byte) 0xfe, (byte) 0xff}) {
             session.acquire(new io.flomd.table.AcquireRequest(
@@ -98,7 +98,7 @@ class ListingTest {
     }
 
     @Test
-    void jsonEscapesControlAndBidirectionalCharacters() {
+    void escapesControlAndBidirectionalCharactersInJsonListing() {
         String name = "/\u0001\u007f\u009b31m\u202e\u2066\u2028\u200b\ufeff\"\ud83d\ude00\udb40\udc01ü";
         ManyLocks.lock(locks.session(), name);
         String json = listed(ListingFormat.JSON);

@@ -107,7 +107,7 @@ class LockRoutesTest {
     }
 
     @Test
-    void returnsTableWhenClientAcceptsPlainText() throws InterruptedException {
+    void formatsLockListAsTextTableWhenClientAcceptsPlainText() throws InterruptedException {
         client.acquire(LockRequest.of("a.b"));
         String table = http.get()
                 .uri("/locks")

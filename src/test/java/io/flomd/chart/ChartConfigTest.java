@@ -33,7 +33,7 @@ class ChartConfigTest {
     private Path directory;
 
     @Test
-    void listensOnAllAddressesWithoutDiscoveryByDefault(CapturedOutput output) throws Exception {
+    void defaultChartListensOnAllAddressesAndDisablesDiscovery(CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             assertThat(Objects.requireNonNull(context.getBean(FlomServer.class).address())
                             .getAddress()
@@ -110,7 +110,7 @@ class ChartConfigTest {
     }
 
     @Test
-    void allowsConfiguredHostsAndServiceDnsNames() throws Exception {
+    void allowedHttpHostsIncludeServiceDnsNamesAndConfiguredHosts() throws Exception {
         RenderedChart chart = Chart.renderValues(
                 "{fullnameOverride: locks, allowedHosts: [locks.example.com, locks], clusterDomain: cluster.example}");
         try (ConfigurableApplicationContext context = ChartService.start(chart, directory)) {

@@ -210,7 +210,7 @@ class ChartRenderingTest {
     }
 
     @Test
-    void mergesGlobalImagePullSecrets() {
+    void mergesGlobalImagePullSecretsWithThoseOfTheChart() {
         assertThat(Chart.renderValues(
                                 "{imagePullSecrets: [{name: a}], global: {imagePullSecrets: [a, b, {name: c}], others: 1}}")
                         .pods()

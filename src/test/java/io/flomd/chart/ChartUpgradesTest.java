@@ -39,7 +39,7 @@ class ChartUpgradesTest {
             StatefulSet | flomd |                               | fullnameOverride: locks
             StatefulSet | locks |                               | {}
             """)
-    void rejectsUpgradeThatWouldRunOldAndNewServersTogether(String kind, String name, String spec, String values) {
+    void rejectsUpgradeThatWouldLeaveOldDeploymentOrStatefulSetRunning(String kind, String name, String spec, String values) {
         assertThatThrownBy(() -> Chart.renderValues(withOld(kind, name, RELEASE_LABELS, spec, values)))
                 .hasMessageContaining("the %s %s of this release already exists", kind, name)
                 .hasMessageContaining(
@@ -100,7 +100,7 @@ class ChartUpgradesTest {
     }
 
     @Test
-    void allowsUpgradeWhenReleaseHasSecondServerFromAnotherSubchart() {
+    void allowsUpgradeWhenHelmReleaseAlsoContainsServerFromAnotherSubchart() {
         String other = RELEASE_LABELS.replace("flomd-0.1.0", "reports-0.1.0");
         assertThat(Chart.renderValues(withOld("StatefulSet", "flomd-reports", other, "", "{}"))
                         .plain())

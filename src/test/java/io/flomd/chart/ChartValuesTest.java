@@ -104,7 +104,7 @@ class ChartValuesTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void templatesUseEveryValue(ChartValue value) throws IOException {
+    void everyKeyInValuesYamlIsUsedByATemplate(ChartValue value) throws IOException {
         String templates;
         try (Stream<Path> files = Files.walk(Chart.DIRECTORY.resolve("templates"))) {
             templates = files.filter(Files::isRegularFile).map(Chart::read).collect(Collectors.joining());

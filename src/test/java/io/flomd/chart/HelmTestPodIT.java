@@ -55,7 +55,7 @@ class HelmTestPodIT {
     }
 
     @Test
-    void passesAgainstAHealthyServer() throws Exception {
+    void helmTestSucceedsWhenServerIsHealthy() throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             Run run = run(context);
             assertThat(run.status).as(run.output).isZero();
@@ -64,7 +64,7 @@ class HelmTestPodIT {
     }
 
     @Test
-    void failsWhenTheLockIsHeld() throws Exception {
+    void helmTestFailsWhenAnotherClientHoldsItsTestLock() throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory);
                 TestClient holder = new TestClient(address(context))) {
             assertThat(holder.lock("helmtest1")).contains("rc=\"0\"");
@@ -86,7 +86,7 @@ class HelmTestPodIT {
     }
 
     @Test
-    void failsWhenTheLockPortIsClosed() throws Exception {
+    void helmTestFailsWhenLockPortIsClosed() throws Exception {
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             Map<String, String> ports = variables(context);
             context.getBean(FlomServer.class).stop();

@@ -60,7 +60,7 @@ class NetworkAccessTest {
     }
 
     @Test
-    void admitsPrometheusOperatorWhenServiceMonitorIsEnabled() {
+    void networkPolicyAllowsPrometheusWhenServiceMonitorIsEnabled() {
         NetworkPolicy policy = Chart.renderValues("{networkPolicy: {enabled: true}, serviceMonitor: {enabled: true}}")
                 .one(NetworkPolicy.class);
         assertThat(portsFor(

@@ -52,7 +52,7 @@ class RunbooksTest {
     }
 
     @Test
-    void alertsHaveNoLinksByDefault() {
+    void alertsHaveNoRunbookLinksByDefault() {
         assertThat(alerts())
                 .allSatisfy(alert -> assertThat(alert.getAnnotations()).containsOnlyKeys("summary", "description"));
     }

@@ -131,7 +131,7 @@ class SecretsTest {
                 "{flom.admin: {reader_token: %s}}",
                 "{flom.admin.reader-token: %s}"
             })
-    void movesTokenFromConfigIntoTheSecret(String config) {
+    void movesAdminApiTokenFromConfigIntoKubernetesSecret(String config) {
         RenderedChart chart = Chart.renderValues("config: " + config.formatted(TOKEN));
         assertThat(text(chart, "flomd-tokens", "reader-token")).isEqualTo(TOKEN);
         assertThat(text(chart, "flomd-tokens", "operator-token")).hasSizeGreaterThan(40);

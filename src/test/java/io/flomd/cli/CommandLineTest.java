@@ -50,7 +50,7 @@ class CommandLineTest {
     }
 
     @Test
-    void optionalValueDoesNotConsumeNextOption() throws CommandFailure {
+    void optionWithOptionalValueDoesNotTakeNextOptionAsItsValue() throws CommandFailure {
         CommandLine without = CommandLine.parse("--show --json".split(" "));
         assertThat(without.has(Options.SHOW)).isTrue();
         assertThat(without.text(Options.SHOW)).isNull();
@@ -247,7 +247,7 @@ class CommandLineTest {
     }
 
     @Test
-    void warnsAboutNegativeQuantityButNotAboutZero() {
+    void warnsWhenRequestedPermitCountIsNegativeButNotWhenItIsZero() {
         CommandRun run = CommandRun.of("-V", "-r", "n[9]", "-q", "-3").asTheOriginal();
         assertThat(run.err())
                 .isEqualTo(
@@ -287,7 +287,7 @@ class CommandLineTest {
     }
 
     @Test
-    void printsVersionHelpAndMachineId() {
+    void printsVersionOrUsageOrMachineIdOnRequest() {
         CommandRun version = CommandRun.of("-v", "--signal-list");
         assertThat(version.exitStatus()).isZero();
         assertThat(version.out().lines()).hasSize(7 + 8);
@@ -322,7 +322,7 @@ class CommandLineTest {
     }
 
     @Test
-    void recoversNonAsciiArgumentsFromRawCommandLine() throws CommandFailure {
+    void restoresNonAsciiArgumentsThatJvmDecodedIncorrectly() throws CommandFailure {
         byte[] commandLine = "java\0-jar\0flom.jar\0-r\0/caf\u00e9\0".getBytes(java.nio.charset.StandardCharsets.UTF_8);
         assertThat(RawArguments.lastWords(commandLine, new String[] {"-r", "/caf??"}))
                 .containsExactly("-r", "/caf\u00e9");

@@ -83,7 +83,7 @@ class CommandTlsTest {
     }
 
     @Test
-    void rejectsServerWhoseIdDiffersFromCommonNameInItsCertificate() {
+    void rejectsServerWhenItsPeerIdDoesNotMatchItsCertificate() {
         try (TestServer server = TlsTestServer.start(authority.files("other"), false)) {
             assertFailed(
                     run(server, good, "--tls-check-peer-id=yes"),

@@ -81,7 +81,7 @@ class CommandTraceTest {
     }
 
     @Test
-    void printsQueriesAndAnswersInVerboseMode() {
+    void printsDiscoveryQueriesAndRepliesInVerboseMode() {
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(0));
                 ScriptedResponder responder = new ScriptedResponder(List.of(
                         List.of(),

@@ -55,7 +55,7 @@ class CommandsInContainersIT {
     }
 
     @Test
-    void commandsFinishUnlessSignalledWhenFlomIsInitProcessOfContainer() throws Exception {
+    void flomAsContainerInitProcessLetsCommandsFinishUnlessSignalled() throws Exception {
         SystemRequirements.requireNamespaces("unshare", "dash", "bash", "busybox");
         Files.copy(Path.of("target", "flom.jar"), dir.resolve("flom.jar"));
         RunningProcess archive = RunningProcess.start(

@@ -87,7 +87,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void startsOneJvmAndLeavesNoneRunning() throws Exception {
+    void commandStartsSingleJvmAndLeavesNoProcessBehind() throws Exception {
         assertThat(run()).isEqualTo(RAN);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> ProcessHandle.allProcesses()
@@ -125,7 +125,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoresClassDataArchiveWithoutChecksum() throws Exception {
+    void ignoresClassDataArchiveWhenItsChecksumFileIsMissing() throws Exception {
         Files.delete(dir.resolve("flom.sum"));
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();

@@ -89,7 +89,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void passesNoSetElementToCommandWhenLockIsNotOnASet() {
+    void leavesFlomElementVariableUnsetForSimpleResource() {
         Path out = dir.resolve("out");
         CommandRun.at(port, "-r", "foo", "--", "sh", "-c", "echo $# \"${FLOM_ELEMENT-unset}\" > " + out, "sh");
         assertThat(out).hasContent("0 unset");
@@ -225,7 +225,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void failsWithoutServerWhenAutoStartIsDisabled() throws IOException {
+    void failsWhenNoServerIsReachableAndAutoStartIsDisabled() throws IOException {
         int freePort = FreePorts.one();
         String message = "flom_client_connect: ret_cod=-105 (ERROR: 'connect' function returned an error condition)\n";
         assertThat(CommandRun.at(freePort, "--", "true").asTheOriginal()).isEqualTo(new CommandRun(99, "", message));
@@ -244,7 +244,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void shutsServerDownGracefullyOrImmediately() {
+    void quiesceAndImmediateShutdownOptionsStopTheServer() {
         CommandRun quiesce = CommandRun.at(port, "-x");
         assertThat(quiesce).isEqualTo(new CommandRun(0, "Starting FLoM daemon quiesce shutdown...\n", ""));
         await().untilAsserted(() -> assertThat(server.seen).contains("shut down in order"));

@@ -142,7 +142,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void keepsRunningWhenIgnoredSignalArrives() throws Exception {
+    void commandKeepsRunningAfterSignalThatFlomWasToldToIgnore() throws Exception {
         Path child = dir.resolve("child");
         Path go = dir.resolve("go");
         FlomProcess flom = flom(

@@ -44,7 +44,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void passesJavaEnvironmentVariablesOnlyToCommand() throws Exception {
+    void javaOptionsInEnvironmentReachCommandButNotFlomItself() throws Exception {
         String agent = "-agentpath:/nonexistent.so";
         assertThat(script.run(
                         "export JAVA_TOOL_OPTIONS=" + agent + " _JAVA_OPTIONS=-Da=b JDK_JAVA_OPTIONS=-Dc=d",
@@ -62,7 +62,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void passesLongAndNumerousArguments() throws Exception {
+    void passesHugeArgumentListToCommand() throws Exception {
         String longWord = "\u00fc".repeat(65_000);
         Path word = Files.writeString(dir.resolve("word"), longWord);
         assertThat(script.run(
@@ -175,7 +175,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void doesNotWaitForSlowJvmShutdown() throws Exception {
+    void scriptReturnsWithoutWaitingForJavaProcessToExit() throws Exception {
         // This java wrapper lingers for ten minutes after the JVM has exited.
         Path java = Files.createDirectories(dir.resolve("jvm/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n'" + System.getProperty("java.home") + "/bin/java' \"$@\"\nsleep 600\n");
@@ -192,7 +192,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void reportsScriptWithMissingInterpreter() throws Exception {
+    void reportsMissingInterpreterWhenCommandIsAScript() throws Exception {
         script.run(
                 "printf '#!/nonexistent -x\\n' > without",
                 "printf 'echo \"$1\"; exit 127\\n' > plain",
@@ -228,7 +228,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void preservesBlockedAndIgnoredSignals() throws Exception {
+    void commandInheritsBlockedAndIgnoredSignalsFromCaller() throws Exception {
         String show = "grep -E 'Sig(Blk|Ign)' /proc/self/status";
         CommandRun direct = script.run(show);
         assertThat(script.run("flom -- " + show)).isEqualTo(direct);
@@ -288,7 +288,7 @@ class FlomScriptIT extends FlomScriptFixture {
      */
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
-    void canTerminateCommandBeforeItsChildProcesses(String cause) throws Exception {
+    void mixedKillModeTerminatesCommandFirstAndRemainingChildrenAfterwards(String cause) throws Exception {
         String loop = "while :; do sleep 0.05; done";
         script.write(
                 "tool.sh",
@@ -408,7 +408,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void keepsRunningWhenIgnoredSignalsArrive() throws Exception {
+    void keepsRunningAfterSignalsThatUserAskedToIgnore() throws Exception {
         Process flom =
                 script.start("flom --ignore-signal=SIGTERM --ignore-signal=SIGVTALRM --ignore-signal=SIGKILL -- sh -c '"
                         + "echo > ready; while ! test -e go; do sleep 0.05; done; exit 6'");
@@ -449,7 +449,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     /** An installation may have a new script together with an old jar. */
     @Test
-    void scriptRunsCommandWithJarFromEarlierRelease() throws Exception {
+    void newLauncherScriptWorksWithJarFromEarlierRelease() throws Exception {
         Path java = Files.createDirectories(dir.resolve("old/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
@@ -464,7 +464,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void takeOptionReleasesLockWhenStdoutIsClosed() throws Exception {
+    void releasesLockWhenLeaseKeyCannotBePrintedBecauseStdoutIsClosed() throws Exception {
         server.close();
         server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         script = new FlomScript(dir, server.address().getPort());

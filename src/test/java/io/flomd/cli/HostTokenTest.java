@@ -85,7 +85,7 @@ class HostTokenTest {
      * published port.
      */
     @Test
-    void tellsRemoteClientHowToGetToken() throws Exception {
+    void tellsUnauthenticatedRemoteClientHowToGetAccessToken() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/locks"))
                 .header("X-Forwarded-For", "192.0.2.7")
                 .build();
@@ -162,7 +162,7 @@ class HostTokenTest {
     }
 
     @Test
-    void serverDeletesOnlyItsOwnTokenFile() {
+    void serverDeletesItsOwnTokenFileOnShutdownButNotThatOfAnotherServer() {
         Path other = home.resolve("run");
         try (ConfigurableApplicationContext second = start(other.toString())) {
             String secondPort = second.getEnvironment().getRequiredProperty("local.server.port");
@@ -187,7 +187,7 @@ class HostTokenTest {
     }
 
     @Test
-    void revokingLockFailsWith403WhenServerWritesNoAdminTokenFile() {
+    void revokingLockIsForbiddenWhenAdminTokenDirectoryIsNotSet() {
         try (ConfigurableApplicationContext without = start("")) {
             port = without.getEnvironment().getRequiredProperty("local.server.port");
             CommandRun run = flom("--release=1", "--reason=x");

@@ -142,7 +142,7 @@ class KilledFlomIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void terminatesCommandWhenEitherScriptOrJvmIsKilled(boolean killsTheScript) throws Exception {
+    void terminatesCommandWhenEitherFlomLauncherScriptOrItsJvmIsKilled(boolean killsTheScript) throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());
         Process flom = flomScript.start("flom -r foo --kill-after=4000ms -- sh " + family());
         List<Long> family = awaitFamily();
@@ -163,7 +163,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void terminatesCommandWhenJvmIsKilledRightAfterStart() throws Exception {
+    void terminatesJustStartedCommandWhenJvmHoldingItsLockIsKilled() throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());
         // The command first kills the JVM that holds its lock. That JVM is the first child of the flom script.
         String killer = script(

@@ -55,7 +55,7 @@ class LeaseOptionsTest {
                 "--take=10s --lease | 10000 | 0 | 0",
                 "--take=10m --keep=1h | 30000 | 3600000 | 0",
             })
-    void usesDefaultLeaseTimeWhenOptionsRequireLeaseButSetNoTime(String args, long lease, long keep, long hold)
+    void leaseLasts30SecondsUnlessCommandLineSetsItsDuration(String args, long lease, long keep, long hold)
             throws CommandFailure {
         CommandSettings settings = read(args);
         assertThat(List.of((long) settings.leaseMillis, settings.keepMillis, settings.holdMillis))
@@ -75,7 +75,7 @@ class LeaseOptionsTest {
     }
 
     @Test
-    void addsTimeNeededToKillCommandToMaximumHoldTime() throws CommandFailure {
+    void maximumHoldTimeIncludesExtraTimeForKillingTheCommand() throws CommandFailure {
         LockRequest request = LockRequest.of("a");
         assertThat(LeaseOptions.withTimes(request, read("--hold=1m --kill-after=2s true"))
                         .holdMillis())

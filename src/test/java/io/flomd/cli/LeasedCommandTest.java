@@ -117,7 +117,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void canKeepJobRunningAfterLockExpires() throws Exception {
+    void commandKeepsRunningAfterLockExpiresIfConfiguredToContinue() throws Exception {
         Path passedOn = dir.resolve("passed-on");
         String patient = "while ! [ -e " + passedOn + " ]; do sleep 0.02; done; exit 4";
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -136,7 +136,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void takeOptionPrintsKeyThatReleasesLockLater() {
+    void lockAcquiredWithTakeOptionCanBeReleasedLaterWithPrintedKey() {
         CommandRun first = flom("-r", "/deploy", "--take");
         assertThat(first.exitStatus()).isZero();
         assertThat(first.err()).isEmpty();
@@ -153,7 +153,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void takeOptionPrintsWhichElementOfTheSetWasLocked() {
+    void takingLockOnResourceSetPrintsTheAssignedElement() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
         assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
@@ -166,7 +166,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void takeOptionFailsWhenLockIsAlreadyHeld() {
+    void acquiringWithTakeOptionFailsWhenLockIsAlreadyHeld() {
         assertThat(flom("-r", "/deploy", "--take").exitStatus()).isZero();
         CommandRun busy = flom("-r", "/deploy", "-o", "0", "--take");
         assertThat(busy.asTheOriginal())

@@ -21,7 +21,7 @@ class ListeningUserTest {
     }
 
     @Test
-    void returnsNullWhenNothingListensOnAddress() throws Exception {
+    void findsNoUserWhenNoProcessListensOnAddress() throws Exception {
         ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         int port = listener.getLocalPort();
         try (listener) {

@@ -176,7 +176,7 @@ class LockScenariosTest {
 
     @ParameterizedTest
     @CsvSource({"busy=256", "busy", "lost=-1", "late=1", "'busy=0,'"})
-    void rejectsMalformedStatusOption(String list) {
+    void rejectsMalformedListOfCustomExitCodes(String list) {
         CommandRun run = flom("--status", list, "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("as busy=0,no-server=75").endsWith("is an invalid value\n");
@@ -207,7 +207,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void keepIfSuccessOptionKeepsLockAfterSuccessButNotAfterFailure() {
+    void canKeepLockAfterCommandSucceedsButReleaseItAfterCommandFails() {
         String[] job = {"-r", "/once", "-o", "0", "--keep=1h", "--keep-if=success", "--", "sh", "-c", "exit 5"};
         assertThat(flom(job).exitStatus()).isEqualTo(5);
         job[job.length - 1] = "exit 0";
@@ -242,7 +242,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void commandsCanUseKeyOfParentLockUntilThatLockIsReleased() throws Exception {
+    void commandsCanRunUnderParentLockUntilItIsReleased() throws Exception {
         String key = flom("-r", "/prod", "--take").out();
         Job deploy = job("-r", "/prod/db", "--under", key);
         assertThat(Files.readString(deploy.file())).contains("FLOM_RESOURCE=/prod/db\n");
@@ -283,7 +283,7 @@ class LockScenariosTest {
 
     /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
-    void nestedCommandCanUseLockThatOuterCommandTookOver() throws Exception {
+    void nestedCommandCanUseLockThatOuterCommandAcquiredByForce() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -329,7 +329,7 @@ class LockScenariosTest {
                 "--show /a true | --show does not run a command, but 'true' was given",
                 "-x -r /backup -- true | -x shuts the server down"
             })
-    void rejectsCommandLineThatRequestsTwoActions(String line, String message) {
+    void rejectsMutuallyExclusiveActionsOnCommandLine(String line, String message) {
         CommandRun run = flom(line.split(" "));
 
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -338,7 +338,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsMalformedKeyThatShouldIdentifyParentLock() {
+    void rejectsMalformedLeaseKeyOfParentLock() {
         assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
                         .err())
                 .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; expected the key that --take printed\n");
@@ -348,20 +348,20 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsTakeOverOptionWhenResourceCreationIsTurnedOff() {
+    void rejectsForcedTakeoverCombinedWithOptionNotToCreateResource() {
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
                         .err())
                 .endsWith("a take-over creates the resource if it does not exist\n");
     }
 
     @Test
-    void ignoresEmptyEnvironmentVariableForParentLock() {
+    void takesLockWithoutParentWhenFlomUnderVariableIsEmpty() {
         assertThat(flom(Map.of("FLOM_UNDER", ""), "--show-url=http://127.0.0.1:1", "-r", "/plain", "--", "true"))
                 .isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void fallsBackToRunningWithoutLockEvenWhenParentLockKeyIsSet() {
+    void canRunWithoutLockWhenServerIsDownEvenIfEnvironmentNamesParentLock() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
@@ -431,7 +431,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void showsLockReasonToOtherClients() {
+    void otherClientsSeeReasonThatHolderGaveForLocking() {
         String key =
                 flom("-r", "/staging", "--take", "--reason=demo until 5 pm").out();
         assertThat(flom("-r", "/staging", "-o", "0", "--", "true").err()).contains("demo until 5 pm");
@@ -449,7 +449,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void newRequestReplacesWaitingRequestWithSameGroupOption() throws Exception {
+    void newRequestReplacesWaitingRequestOfSameGroup() throws Exception {
         Job running = job("-r", "/production");
         CompletableFuture<CommandRun> old = waiter("/production", 0, "--group=web", "--", "true");
         CompletableFuture<CommandRun> next = CompletableFuture.supplyAsync(
@@ -488,7 +488,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void printsLockHolderWhileWaitingInCiPipeline() throws Exception {
+    void waitingCommandPrintsWhoHoldsLockWhenRunInCiPipeline() throws Exception {
         Job running = job("-r", "/busy");
         String[] waiter = {"-r", "/busy", "-o", "1s", "--", "true"};
         String news = "flom: resource '/busy': waiting for ";
@@ -506,7 +506,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void extendsLeaseUsingKeyPrintedByTakeOption() {
+    void extendsLeaseUsingKeyPrintedWhenLockWasTaken() {
         String key = flom("-r", "/demo", "--take=1m").out().strip();
         assertThat(flom("--extend", key + "=2h")).isEqualTo(new CommandRun(0, "", ""));
         assertThat(flom("--show", "/demo").out()).contains("(lease, 119 min left)");
@@ -567,7 +567,7 @@ class LockScenariosTest {
 
     /** If a takeover gets no answer, the service may still have granted the lock, so the client must release it. */
     @Test
-    void releasesPossiblyGrantedLockWhenServerDoesNotAnswerTakeover() throws Exception {
+    void sendsReleaseWhenRequestToTakeOverLockGetsNoAnswer() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -603,7 +603,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void javaClientCanTakeChildLockAndExtendLeaseFromAnotherClient() throws Exception {
+    void javaClientTakesChildLockAndSecondClientExtendsItsLease() throws Exception {
         String key;
         try (FlomClient client = client()) {
             HeldLock stage = client.acquire(LockRequest.ofText("/program"));

@@ -77,7 +77,7 @@ class LockedCommandRunnerTest {
     }
 
     @Test
-    void findsOrphanedGrandchildByEnvironmentVariable() throws IOException {
+    void killsOrphanedGrandchildProcessWhenLockIsLost() throws IOException {
         Path orphan = dir.resolve("orphan");
         // The intermediate shell exits immediately, so the orphan is not a descendant of the command.
         String script = "sh -c '(trap \"\" TERM; sh -c \"echo \\$\\$ > " + orphan

@@ -104,7 +104,7 @@ class NameHintsTest {
                 "IO.flomd.Server",
                 "a.b.SH",
             })
-    void warnsThatDottedNameDefinesSeveralLocks(String set) {
+    void warnsThatNameWithDotsIsASetRatherThanASingleLock(String set) {
         int elements = set.split("\\.").length;
         assertThat(SetHint.of(set))
                 .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
@@ -117,7 +117,7 @@ class NameHintsTest {
         "emulator-5554.emulator-5556, emulator5554.emulator5556",
         "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
     })
-    void warnsWhenPunctuationTurnsIntendedResourceSetIntoSingleLock(String name, String set) {
+    void warnsWhenNameLooksLikeResourceSetButContainsHyphenOrUnderscore(String name, String set) {
         assertThat(SetHint.of(name))
                 .isEqualTo("flom: '" + name
                         + "' is a single lock, because set elements can contain only letters and digits; -r " + set
@@ -142,7 +142,7 @@ class NameHintsTest {
     }
 
     @Test
-    void printsNoHintWhenNameHintsAreDisabled() throws IOException {
+    void warningAboutDotsInResourceNameCanBeTurnedOff() throws IOException {
         String hint = SetHint.of("backup.lock") + "\n";
         assertThat(errOf("backup.lock")).startsWith(hint);
         assertThat(errOf("backup.lock", "--name-hint=no")).doesNotContain("set of");

@@ -39,7 +39,7 @@ class NamedLocksTest {
                 "-l PR -r /a -l PR -r /b | /a PR 1, /b PR 1",
                 "-l PR -r /a -l CW | /a CW 1",
             })
-    void appliesEachOptionToPrecedingLockOrToAllLocksThatSupportIt(String args, String locks) throws CommandFailure {
+    void resolvesWhichResourcesEachLockOptionAppliesTo(String args, String locks) throws CommandFailure {
         assertThat(resolve(args)).isEqualTo(locks);
         assertThat(err.size()).isZero();
     }
@@ -75,7 +75,7 @@ class NamedLocksTest {
                 "-r n[4] -l PR | n[4] EX 1 | resource 'n[4]' has no modes",
                 "-r /a -q 2 | /a EX 1 | resource '/a' has no units",
             })
-    void warnsWhenModeOrQuantityOptionMayNotDoWhatUserExpects(String args, String locks, String warning)
+    void warnsWhenLockModeOrQuantityIsIgnoredOrAppliesToAllResources(String args, String locks, String warning)
             throws CommandFailure {
         assertThat(resolve(args)).isEqualTo(locks);
         assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("flom: warning: " + warning);

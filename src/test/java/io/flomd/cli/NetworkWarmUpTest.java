@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class NetworkWarmUpTest {
     @Test
-    void findsEveryClassThatItPreloads() {
+    void everyClassListedForPreloadingExists() {
         assertThatNoException().isThrownBy(NetworkWarmUp::loadClasses);
     }
 }

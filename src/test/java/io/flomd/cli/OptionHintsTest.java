@@ -76,12 +76,12 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-o3600", "-i3600", "-I3600", "--heartbeat=0"})
-    void doesNotWarnAboutMissingTimeUnitForShortOptionsOrZero(String option) {
+    void doesNotWarnAboutMissingTimeUnitWhenOptionIsOneLetterOrValueIsZero(String option) {
         assertThat(withoutServer(option).err()).doesNotContain("warning");
     }
 
     @Test
-    void warnsThatNameWithLeadingSlashIsNotASemaphore() {
+    void warnsThatLeadingSlashTurnsSemaphoreNameIntoSingleLock() {
         assertThat(CommandRun.of("-s", "/nonexistent/socket", "-d", "0", "-r", "/teams/red[2]", "--take")
                         .err())
                 .startsWith(

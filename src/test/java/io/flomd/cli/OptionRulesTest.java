@@ -56,7 +56,7 @@ class OptionRulesTest {
                 "-x -x | QUIESCE_EXIT",
                 "-r /a -o 1 -o 2 job | RUN",
             })
-    void acceptsOptionsThatWrapperScriptsAdd(String args, Action action) throws CommandFailure {
+    void acceptsRepeatedOrIrrelevantOptionsThatAreHarmless(String args, Action action) throws CommandFailure {
         assertThat(OptionRules.check(CommandLine.parse(args.split(" ")))).isEqualTo(action);
     }
 }

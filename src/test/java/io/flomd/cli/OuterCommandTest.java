@@ -35,7 +35,7 @@ class OuterCommandTest {
                 "text=$(" + INNER + "); true",
                 INNER + " & wait"
             })
-    void nestedFlomDetectsThatOuterFlomIsWaitingForIt(String command) throws IOException {
+    void nestedFlomDetectsThatItBlocksTheCommandOfOuterFlom(String command) throws IOException {
         assertThat(waiting(command, MARK)).isEqualTo(MARK);
     }
 
@@ -47,12 +47,12 @@ class OuterCommandTest {
                 "(" + INNER + " | cat) & sleep 600 | cat",
                 "(" + INNER + " &)"
             })
-    void nestedCommandIgnoresOuterCommandThatIsNotWaitingForIt(String command) throws IOException {
+    void ignoresEnclosingFlomWhenNestedFlomRunsInBackground(String command) throws IOException {
         assertThat(waiting(command, null)).isNull();
     }
 
     @Test
-    void findsNoOuterCommandWhenFlomWasNotStartedByAnotherFlom() {
+    void findsNoEnclosingFlomWhenProcessWasNotStartedByFlom() {
         assertThat(OuterCommand.waiting(ProcessHandle.current().pid(), null)).isNull();
     }
 

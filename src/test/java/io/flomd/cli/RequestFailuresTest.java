@@ -184,7 +184,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void suppressesOnlyBusyMessagesInQuietMode() throws IOException {
+    void quietModeStillReportsUnreachableServerAndAbortedRequest() throws IOException {
         String[] quiet = {"--quiet", "--busy-status=0", "-r", "/backup", "--", "true"};
         CommandRun noServer = CommandRun.at(FreePorts.one(), quiet);
         assertThat(noServer.exitStatus()).isEqualTo(99);

@@ -59,7 +59,7 @@ class ServerSearchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--lease"})
-    void waitsForServerWhenStartedDuringOutage(String lease) throws Exception {
+    void commandStartedDuringOutageWaitsForServerToReturn(String lease) throws Exception {
         Path ran = dir.resolve("ran");
         try (TestServer next = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 ServerPlace place = new ServerPlace(0)) {
@@ -101,7 +101,7 @@ class ServerSearchTest {
     }
 
     @Test
-    void doesNotStartServerToReleaseALock() {
+    void releaseKeyOptionDoesNotAutoStartServer() {
         String key = "--release-key=" + "k".repeat(22);
         CommandRun atSocket = CommandRun.in(dir, Map.of(), key);
         CommandRun atPort = CommandRun.in(
@@ -123,7 +123,7 @@ class ServerSearchTest {
     }
 
     @Test
-    void stopsWaitingForServerWhenLockTimeoutExpires() throws Exception {
+    void stopsRetryingToConnectWhenLockTimeoutExpires() throws Exception {
         CommandRun run = CommandRun.at(FreePorts.one(), "--reconnect-timeout=2m", "-o", "20ms", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("; retrying for up to 20ms\n");

@@ -92,7 +92,7 @@ class ServerStarterIT {
      * those signals.
      */
     @Test
-    void serverStartedByScriptRespondsToSignals() throws Exception {
+    void autoStartedServerDoesNotInheritIgnoredSignalsFromFlomScript() throws Exception {
         CommandRun run = new FlomScript(dir, Integer.parseInt(port))
                 .run("export FLOMD_JAR=" + PackagedService.jar(), "flom -d 600000 -- true");
         assertThat(run.exitStatus()).as(run.err()).isZero();

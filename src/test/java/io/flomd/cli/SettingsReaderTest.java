@@ -129,7 +129,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void printsEveryConfigurationKeyOfOriginalFlom() {
+    void settingsListingHasOneLineForEachKeyOfOriginalFlom() {
         long ours = Stream.of(
                         FlomConfKey.NAME_HINT,
                         FlomConfKey.SHOW_URL,

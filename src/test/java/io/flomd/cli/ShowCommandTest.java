@@ -121,7 +121,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void canListOnlyLocksOfCurrentUser() {
+    void mineOptionFiltersLockListByCurrentUser() {
         CommandRun.of("--show-url", url, "--show", "--mine");
         CommandRun.of("--show-url", url, "--show", "/a", "--mine");
         String user = System.getProperty("user.name") + "@";
@@ -153,7 +153,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void readsServerUrlInOrderOfPrecedence() throws IOException {
+    void readsServerUrlFromOptionThenConfigFileThenEnvironment() throws IOException {
         assertThat(CommandRun.in(home, Map.of("FLOM_SHOW_URL", url), "--show").exitStatus())
                 .isZero();
         Files.writeString(home.resolve(".flom"), "[Monitor]\nShowUrl=" + url + "\n");

@@ -112,7 +112,7 @@ class TerminalIT {
     }
 
     @Test
-    void ctrlCReachesForegroundGroupOnlyOnce() throws Exception {
+    void doesNotDeliverCtrlCTwiceToRunningCommand() throws Exception {
         start(
                 "cd " + dir,
                 "flom -- sh -c 'trap \"echo int >> ints\" INT; echo > started; while ! test -e go; do sleep 0.05; done'");

@@ -70,7 +70,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void reportsNumberOfOmittedEntries() throws IOException {
+    void truncatedLockListSaysHowManyEntriesAreNotShown() throws IOException {
         String[] claims = Collections.nCopies(LockListing.MAX_ENTRIES + 2, claim("/a", ""))
                 .toArray(String[]::new);
         assertThat(table(holding(claims), 80))
@@ -81,7 +81,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void saysThatTheListIsEmptyOrStale() throws IOException {
+    void saysThatNoLocksAreHeldAndThatNodeIsCutOffFromCluster() throws IOException {
         assertThat(table("{\"cutOffMillis\":90000,\"resources\":[],\"unknown\":[1]}", 80))
                 .containsExactly(
                         "This node is cut off from its cluster. The list is 1m30s old.",

@@ -71,7 +71,7 @@ class UnlockedFallbackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--lease"})
-    void doesNotRunCommandWhileServerIsDraining(String lease) throws Exception {
+    void doesNotFallBackToRunningUnlockedWhenServerIsDraining(String lease) throws Exception {
         try (TestServer server = server();
                 TestClient holder = server.connect()) {
             int port = server.address().getPort();
@@ -92,7 +92,7 @@ class UnlockedFallbackTest {
     }
 
     @Test
-    void doesNotRunCommandWithoutLockWhenOnlyHttpPortIsUnreachable() {
+    void doesNotRunCommandWithoutLockWhenHttpPortIsDownButLockPortIsUp() {
         try (TestServer server = server();
                 TestClient holder = server.connect()) {
             holder.lock("/job");

@@ -128,7 +128,7 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void interruptedAcquireThrowsOnlyInterruptedException(String kind) throws Exception {
+    void interruptDuringAcquireCausesNoExceptionOtherThanInterruptedException(String kind) throws Exception {
         try (FlomClient client = client(kind)) {
             int interrupted = 0;
             for (int round = 1; round <= ROUNDS; round++) {
@@ -152,7 +152,7 @@ class ClientInterruptsTest {
     }
 
     @Test
-    void keepsQueuePositionWhenLockMethodIsInterrupted() throws Exception {
+    void threadInterruptedInLockCallKeepsItsPlaceInQueue() throws Exception {
         try (FlomClient client = client("unix");
                 FlomClient other = client("unix")) {
             HeldLock held = other.acquire(LockRequest.of("r"));

@@ -107,7 +107,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void releasingLockThrowsWhenLeaseHasExpired() throws Exception {
+    void releaseThrowsLockLostExceptionWhenLeaseHasExpired() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
             ClientLease lease = ((LeaseLockHandle) lock.handle).lease;
@@ -124,7 +124,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void lockSurvivesFailureOfItsNode() throws Exception {
+    void lockSurvivesFailureOfNodeThatGrantedIt() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -219,7 +219,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void acquiresLockEvenIfOnSentCallbackThrowsOnce() throws Exception {
+    void acquiresLockEvenIfObserverThrowsWhileRequestIsSent() throws Exception {
         AtomicInteger failures = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -239,7 +239,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void requestToFrozenServerTimesOutOnScheduleEvenIfLeaseExpires() throws Exception {
+    void leaseExpiryDoesNotRestartTimeoutOfUnansweredRequest() throws Exception {
         Duration limit = Duration.ofSeconds(5);
         try (FlomClient client =
                 new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()))
@@ -296,7 +296,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void endsLeaseLostDuringOutageOnceServerIsReachableAgain() throws Exception {
+    void tellsServerToEndLostLeaseOnceOutageIsOver() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             List<LockLoss> losses = losses(client.acquire(REQUEST));
             firstPlace.freeze();
@@ -421,7 +421,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void backsOffWhenServerFailsWhileClientIsDetachingFromItsLocks() throws Exception {
+    void backsOffWhenServerFailsWhileClientIsExtendingLeaseBeforeExit() throws Exception {
         AtomicInteger changes = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -463,7 +463,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void resendsExtensionAfterFailover() throws Exception {
+    void resendsRequestToExtendLockAfterFailover() throws Exception {
         try (FlomClient client = client(LEASE)) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMillis(8000)));
             firstPlace.freeze();
@@ -515,7 +515,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void minimumHoldTimeOverridesShorterMaximum() throws Exception {
+    void keepsLockForMinimumHoldTimeEvenIfMaximumHoldTimeIsShorter() throws Exception {
         try (FlomClient client = client(LEASE)) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMillis(1500)));
             lock.extend(Duration.ofMillis(2000));
@@ -607,7 +607,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void letsAnotherClientReleaseLockWithLeaseKey() throws Exception {
+    void anotherClientCanUseLeaseKeyToReleaseLock() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);

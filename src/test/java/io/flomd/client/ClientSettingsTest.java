@@ -25,7 +25,7 @@ class ClientSettingsTest {
 
     @Test
     @SuppressWarnings("deprecation")
-    void usesDefaultsForSettingsThatLegacyConstructorOmits() {
+    void deprecatedConstructorUsesDefaultsForOmittedSettings() {
         ClientSettings defaults = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1))
                 .program(null)
                 .build();

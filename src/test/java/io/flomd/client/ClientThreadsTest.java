@@ -65,7 +65,7 @@ class ClientThreadsTest extends ClientFixture {
     }
 
     @Test
-    void heartbeatStaysStoppedWhenItsThreadCannotBeCreated() throws Exception {
+    void heartbeatIsNotMarkedAsRunningWhenItsThreadCannotBeCreated() throws Exception {
         ClientSettings settings =
                 ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1)).build();
         ConnectionPool pool = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
@@ -79,7 +79,7 @@ class ClientThreadsTest extends ClientFixture {
     }
 
     @Test
-    void runsLossListenersInlineWhenThreadCreationFails() throws Exception {
+    void runsLockLossListenersOnCallingThreadWhenNoThreadCanBeStarted() throws Exception {
         List<String> calls = new ArrayList<>();
         Runnable failing = () -> {
             throw new IllegalStateException("a listener that fails");

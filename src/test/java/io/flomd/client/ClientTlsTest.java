@@ -86,7 +86,7 @@ class ClientTlsTest {
     }
 
     @Test
-    void acquiresLockOverTlsWithAllChecksEnabled() throws Exception {
+    void acquiresLockOverTlsWithPeerIdAndHostNameVerification() throws Exception {
         ClientTls tls = ClientTls.of(good).checkingPeerId().checkingHostName();
         try (TestServer server = TlsTestServer.start(serverFiles, true);
                 FlomClient client = client(server, tls)) {
@@ -298,7 +298,7 @@ class ClientTlsTest {
 
     /** On a busy machine, the timeout can expire before the client has sent its first byte. */
     @Test
-    void reportsHandshakeTimeoutEvenIfNoByteWasSentYet() throws IOException {
+    void reportsTlsHandshakeTimeoutEvenIfItExpiresBeforeFirstByteIsSent() throws IOException {
         try (ScriptedServer server = new ScriptedServer(new ScriptedServer.Pause(600_000))) {
             TcpTransport tcp = TcpTransport.connect(
                     new InetSocketAddress("127.0.0.1", server.port()),

@@ -27,7 +27,7 @@ class ClusterDeadlockIT {
     private Path root;
 
     @Test
-    void refusesExactlyOneClientWhenDeadlockSpansNodes() throws Exception {
+    void breaksDeadlockAcrossNodesByRefusingJustOneOfItsClients() throws Exception {
         SystemRequirements.requirePrograms("setsid");
         try (LoopbackNodes nodes = new LoopbackNodes(root)) {
             List<Long> tookMillis = new ArrayList<>();

@@ -273,7 +273,7 @@ class ConnectAttemptTest {
     }
 
     @Test
-    void closesNewConnectionWhenObserverThrows() {
+    void closesNewConnectionWhenOnConnectedCallbackThrows() {
         ClientObserver failing = new ClientObserver() {
             @Override
             public void onConnected(String server) {

@@ -66,7 +66,7 @@ class ConnectionTest {
     }
 
     @Test
-    void notifiesCallerWhenConnectionTakenFromPoolCloses() throws Exception {
+    void notifiesCloseListenerOfConnectionThatWasJustTakenFromPool() throws Exception {
         ConnectionPool idle = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < 2_000; round++) {
@@ -123,7 +123,7 @@ class ConnectionTest {
     }
 
     @Test
-    void closesConnectionWhenObserverThrows() throws InterruptedException {
+    void closesConnectionWhenObserverThrowsOnReceivedMessage() throws InterruptedException {
         AtomicInteger messages = new AtomicInteger();
         ClientObserver failing = new ClientObserver() {
             @Override
@@ -188,7 +188,7 @@ class ConnectionTest {
     }
 
     @Test
-    void doesNotResetTimeoutOnRetry() {
+    void retryDoesNotRestartLockWaitTimeout() {
         try (ScriptedServer server = new ScriptedServer(first(1))) {
             Connection connection = new Connector(settings(server), ClientObserver.NONE).connect(new ConnectAttempt());
             long hourAgoNanos = System.nanoTime() - Duration.ofHours(1).toNanos();

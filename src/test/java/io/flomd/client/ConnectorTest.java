@@ -98,7 +98,7 @@ class ConnectorTest {
     }
 
     @Test
-    void doesNotRetrySingleServerThatClosesConnection() {
+    void doesNotRetryAfterDisconnectWhenNoOtherServerIsConfigured() {
         try (ScriptedServer server = new ScriptedServer(new Close());
                 FlomClient client =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", server.port())))) {
@@ -121,7 +121,7 @@ class ConnectorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "127.0.0.1", "::ffff:127.0.0.1", "127.1", ""})
-    void discoverySkipsUnreadyNodeRegardlessOfHowItsAddressIsWritten(String spelling) throws Exception {
+    void recognizesUnreadyNodeInDiscoveryReplyByAnySpellingOfItsAddress(String spelling) throws Exception {
         first.engine.close();
         String notReady = answer(spelling, firstPort);
         try (ScriptedResponder responder =

@@ -29,7 +29,7 @@ class DetachedLocksTest extends ClientFixture {
     }
 
     @Test
-    void canShortenRemainingTimeOfDetachedLock() throws Exception {
+    void anotherClientCanUseLeaseKeyToMakeLockExpireSooner() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(JOB);
         String key = owner.leave(Duration.ofHours(1));

@@ -49,7 +49,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void fallsBackToSenderAddressWhenAnswerOmitsAddress() {
+    void usesSourceAddressOfDiscoveryReplyThatContainsNoServerAddress() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(answer("", 31061))))) {
             assertThat(find(responder, 1, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
         }
@@ -172,7 +172,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void doesNotShareItsUdpPort() throws IOException {
+    void otherSocketsCannotBindToUdpPortOfDiscoveryClient() throws IOException {
         try (MulticastSocket socket = Discovery.unsharedSocket();
                 DatagramSocket other = new DatagramSocket(null)) {
             other.setReuseAddress(true);

@@ -27,7 +27,7 @@ class ExceptionsTest extends ClientFixture {
     }
 
     @Test
-    void publicConstructorDerivesReturnCodeFromReason() throws Exception {
+    void publicConstructorDerivesReturnCodeFromRefusalReason() throws Exception {
         LockRequest busy = LockRequest.of("busy");
         client(false).acquire(busy);
         FlomClient client = client(false);

@@ -113,7 +113,7 @@ class FailoverTest {
     }
 
     @Test
-    void prefersResponsiveNodeAfterFailover() throws Exception {
+    void staysOnNewNodeAfterFailoverEvenIfOldNodeRecovers() throws Exception {
         firstPlace.freeze();
         try (FlomClient client = new FlomClient(settings()
                 .nodeTimeout(Duration.ofSeconds(2))
@@ -218,7 +218,7 @@ class FailoverTest {
      * replace the newer one.
      */
     @Test
-    void requestResentAfterFailoverDoesNotReplaceNewerOneInItsGroup() throws Exception {
+    void resentRequestDoesNotReplaceNewerRequestOfSameGroup() throws Exception {
         try (FlomClient client = client();
                 FlomClient other =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", secondPlace.port())))) {
@@ -296,7 +296,7 @@ class FailoverTest {
     }
 
     @Test
-    void waitingRequestFailsAfterReconnectTimeout() throws Exception {
+    void waitingRequestFailsWhenServerStaysDownLongerThanReconnectTimeout() throws Exception {
         Duration limit = Duration.ofMillis(300);
         try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(1), new Await());
                 FlomClient client =
@@ -449,7 +449,7 @@ class FailoverTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void notifiesObserverOnceAtStartAndEndOfOutage(boolean isFrozen) throws Exception {
+    void notifiesObserverOnceWhenOutageStartsAndOnceWhenItEnds(boolean isFrozen) throws Exception {
         List<String> told = new CopyOnWriteArrayList<>();
         ClientObserver observer = new ClientObserver() {
             @Override

@@ -139,7 +139,7 @@ class FlomClientTest {
     }
 
     @Test
-    void sendsSameBytesAsOriginalFlomWhenTokensAreDisabled() throws InterruptedException {
+    void sendsSameBytesAsOriginalFlomWhenFencingTokensAreDisabled() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client =
                         new FlomClient(settings(server).withoutTokens().build())) {
@@ -246,7 +246,7 @@ class FlomClientTest {
     }
 
     @Test
-    void notifiesListenersWhenServerClosesConnection() throws Exception {
+    void notifiesLockLossListenersWhenServerClosesConnection() throws Exception {
         try (ScriptedServer server = new ScriptedServer(first(0), new Pause(50), new Close());
                 FlomClient client = client(server)) {
             HeldLock lock = client.acquire(REQUEST);
@@ -274,7 +274,7 @@ class FlomClientTest {
     }
 
     @Test
-    void reusesConnectionOnlyWhenServerIsFlomd() throws InterruptedException {
+    void reusesConnectionToFlomdButNotToOriginalFlomServer() throws InterruptedException {
         try (ScriptedServer flomd = new ScriptedServer(granted(1), new Await(), new Await(), granted(2));
                 ScriptedServer original = new ScriptedServer(first(0));
                 FlomClient client = client(flomd);
@@ -317,7 +317,7 @@ class FlomClientTest {
     }
 
     @Test
-    void releaseWaitsForServerToCloseConnection() throws InterruptedException {
+    void releaseWaitsUntilCloseTimeoutWhenServerKeepsConnectionOpen() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new ScriptedServer.Linger(3000));
                 FlomClient client = new FlomClient(
                         settings(server).closeTimeout(Duration.ofMillis(200)).build())) {

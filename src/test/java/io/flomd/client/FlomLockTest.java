@@ -94,7 +94,7 @@ class FlomLockTest extends ClientFixture {
 
     /** Leader elections reacquire a lock that they already hold, in order to check that they are still the leader. */
     @Test
-    void holdsReacquiredLockUntilLastUnlock() {
+    void lockReacquiredAfterBeingLostIsHeldUntilOutermostUnlock() {
         FlomLock lock = client.lock("r");
         lock.lock();
         place.end();
@@ -126,7 +126,7 @@ class FlomLockTest extends ClientFixture {
 
     @ParameterizedTest
     @EnumSource(LockMode.class)
-    void allowsReentryOnlyInEqualOrWeakerMode(LockMode held) {
+    void allowsReentryOnlyInTheModeAlreadyHeldOrAWeakerOne(LockMode held) {
         LockRequest request = LockRequest.of("r");
         Lock outer = client.lock(request.withMode(held));
         outer.lock();
@@ -161,7 +161,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void lockEqualityIgnoresTimeSettings() {
+    void locksThatDifferOnlyInTimeoutOrLifespanAreEqual() {
         LockRequest request = LockRequest.of("r");
         Lock longer = client.lock(request.keepingUnusedFor(Duration.ofHours(1)));
         Lock plain = client.lock(request.waitingAtMost(LIMIT));
@@ -173,7 +173,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void timeoutMessageSaysWhenClientItselfHoldsLock() throws Exception {
+    void timeoutMessagePointsOutThatClientItselfHoldsLock() throws Exception {
         LockRequest request = LockRequest.of("/a").waitingAtMost(Duration.ofMillis(20));
         try (HeldLock held = client.acquire(request.waitingForever());
                 FlomClient other = client()) {

@@ -58,7 +58,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void startsNoThreadWhenHeartbeatIsZero() {
+    void startsNoHeartbeatThreadWhenIntervalIsZero() {
         ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1));
         ConnectionPool pool = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
         Heartbeat none = new Heartbeat(
@@ -76,7 +76,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void detectsHungServerAfterReleasingOneOfTwoLocks() throws Exception {
+    void keepsDetectingHungServerWhileConnectionHasOneLockLeft() throws Exception {
         try (ScriptedServer server =
                         new ScriptedServer(ScriptedServer.granted(1), new Await(), ScriptedServer.granted(2));
                 FlomClient client = new FlomClient(settings(server.port()))) {

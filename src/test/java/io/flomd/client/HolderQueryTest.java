@@ -12,7 +12,7 @@ class HolderQueryTest extends ClientFixture {
     private final FlomClient client = client(false);
 
     @Test
-    void reportsHolderOnlyIfRequestWouldHaveToWait() throws Exception {
+    void reportsHolderOnlyIfItWouldBlockTheGivenLockRequest() throws Exception {
         LockRequest devices = LockRequest.of("d1.d2.d3");
         LockRequest units = LockRequest.of("n[3]");
         client(false).acquire(devices.withElement("d1").withReason("has d1"));

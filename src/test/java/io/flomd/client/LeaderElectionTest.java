@@ -65,7 +65,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void keepsOneLeaderUntilItResigns() {
+    void leaderDoesNotChangeUntilItResigns() {
         Elector first = awaitOneLeader();
         long before = requests();
         await().atMost(LIMIT).until(() -> requests() >= before + STEADY_REQUESTS);
@@ -81,7 +81,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void electsOneLeaderAfterServerOutage() {
+    void electsSingleStableLeaderAfterServerOutage() {
         awaitOneLeader();
         for (int i = 0; i < 5; i++) {
             place.end();

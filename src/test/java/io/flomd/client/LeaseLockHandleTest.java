@@ -41,7 +41,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void withdrawsWaitingRequestsWhenClientDetaches(boolean isDisconnected) throws Exception {
+    void withdrawsWaitingRequestsWhenClientClosesButKeepsItsLease(boolean isDisconnected) throws Exception {
         HeldLock busy = other.acquire(REQUEST);
         FlomClient client = new FlomClient(settings(30).build());
         client.acquire(LockRequest.of("left"));
@@ -67,7 +67,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void reportsLossDespiteFailingOrBlockingListeners() throws Exception {
+    void reportsLostLockEvenIfListenersOfAnotherLockThrowOrBlock() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         try (FlomClient client = new FlomClient(settings(3).build())) {
             HeldLock kept = client.acquire(REQUEST);
@@ -144,7 +144,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void releasesLockThatExpiresBeforeServerConfirmsItsExtension() throws Exception {
+    void givesUpLockWhenHoldTimeRunsOutBeforeServerConfirmsExtension() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofSeconds(2)));
             place.holdAnswers();
@@ -156,7 +156,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void tryExtendReportsWhetherServerConfirmed() throws Exception {
+    void tryExtendReturnsWhetherServerConfirmedExtension() throws Exception {
         try (FlomClient client =
                 new FlomClient(settings(60).tryTimeout(Duration.ofSeconds(2)).build())) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMinutes(1)));
@@ -174,7 +174,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void tryLockWithHoldTimeExpiresAutomatically() throws Exception {
+    void lockAcquiredWithTryLockExpiresAfterGivenHoldTime() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             FlomLock lock = client.lock("r");
             assertThat(lock.tryLock(30_000, 500, TimeUnit.MILLISECONDS)).isTrue();

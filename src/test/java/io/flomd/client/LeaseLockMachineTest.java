@@ -187,7 +187,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void releasesRemainingLocksWhenOneLockIsLost() {
+    void releasesRestOfCompoundRequestWhenOneOfItsLocksIsLost() {
         reach(State.HELD, PLAIN);
         assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
         reach(State.LOST, COMPOUND);
@@ -221,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void awaitsPendingReplyBeforeReleasingCompoundRequestThatLostOneLock() {
+    void waitsForPendingReplyBeforeReleasingPartlyRefusedCompoundRequest() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -237,7 +237,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void replyToEarlierRequestDoesNotConfirmExtensionOfHoldTime() {
+    void doesNotMistakeReplyToEarlierRequestForConfirmationOfExtendedHoldTime() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         send();
         machine.extend(MINUTE, ++now);
@@ -247,7 +247,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void omitsHoldTimesFromNextMessageAfterServerRejectsThem() {
+    void doesNotResendHoldTimesThatServerHasRejected() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         machine.extend(MINUTE, ++now);
         machine.keepFor(MINUTE, ++now);
@@ -256,7 +256,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void resendsDowngradeUntilMatchingReplyArrives() {
+    void resendsUnconfirmedDowngradeAfterConnectionIsLost() {
         reach(State.HELD, PLAIN);
         send();
         machine.downgrade(Set.of(PLAIN.resource()), LockMode.PR);

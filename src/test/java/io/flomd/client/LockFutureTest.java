@@ -89,7 +89,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void cancellingOneOfTwoChainedFuturesDoesNotCancelLockRequest() throws Exception {
+    void keepsLockRequestWhenOneOfTwoFuturesThatDependOnItIsCancelled() throws Exception {
         FlomClient client = client(true);
         List<Function<CompletableFuture<HeldLock>, CompletableFuture<?>>> receivers = List.of(
                 lock -> lock.thenAccept(this::work),

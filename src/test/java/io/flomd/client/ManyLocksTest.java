@@ -85,7 +85,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void differentRandomNamesNeverMapToTheSameLock() {
+    void locksWithDifferentRandomNamesNeverBlockEachOther() {
         Set<String> texts = RandomLockNames.texts(new Random(30), LOCKS);
         // Leave out texts that start with a slash. They are paths, so they conflict with their ancestors and
         // descendants, and with the same text without the slash.

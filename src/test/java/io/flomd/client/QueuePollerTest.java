@@ -38,7 +38,7 @@ class QueuePollerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reportsEachChangeOfHolderAndPosition(boolean hasLease) throws Exception {
+    void tellsWaiterWhenLockHolderAndQueuePositionChange(boolean hasLease) throws Exception {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 FlomClient first = client(server, "first", false, ClientObserver.NONE);
                 FlomClient second = client(server, "second", false, ClientObserver.NONE);

@@ -73,7 +73,7 @@ class RefusalsTest {
     }
 
     @Test
-    void reportsInternalErrorWhenServerSendsTwoInitialAnswersToOneRequest() {
+    void reportsInternalErrorWhenServerSendsTwoImmediateAnswersToOneRequest() {
         assertFailsWith(ReturnCode.INTERNAL_ERROR, first(ReturnCode.LOCK_ENQUEUED.code()), first(ReturnCode.OK.code()));
     }
 

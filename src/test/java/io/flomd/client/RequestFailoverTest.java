@@ -109,7 +109,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriesQueuedRequestUntilReconnectTimeout() {
+    void retriesWaitingRequestAfterConnectionLossUntilReconnectTimeoutExpires() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -175,7 +175,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void newRequestFailsImmediatelyWithoutServer() {
+    void newRequestFailsImmediatelyWhenNoServerIsReachable() {
         assertThatThrownBy(() -> new RequestFailover(REQUEST, SETTINGS, CALL).onNoServer(GONE, BEGIN))
                 .isSameAs(GONE);
         RequestFailover turnedAway = sent(REQUEST);
@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retryRecognizesItsOwnLockEvenIfHolderNameIncludesReason() {
+    void retryRecognizesItsOwnLockEvenIfHolderNameIncludesReasonForLocking() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriesWhenBusyLockMayBeHeldByItsOwnUnansweredRequest() {
+    void retriesBusyLockThatEarlierUnansweredAttemptMayHaveAcquired() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();
@@ -234,7 +234,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void doublingHugeTimeoutsDoesNotOverflow() {
+    void hugeAnswerTimeoutDoesNotOverflowWhenDoubledForRetries() {
         Duration endless = Duration.ofSeconds(Long.MAX_VALUE);
         RequestFailover failover = new RequestFailover(
                 REQUEST,

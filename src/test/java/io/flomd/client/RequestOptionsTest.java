@@ -49,7 +49,7 @@ class RequestOptionsTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void replacesWaitingRequestWithNewerRequestInSameGroup(boolean hasLease) throws Exception {
+    void newRequestReplacesWaitingRequestWithSameGroupName(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock first = client.acquire(DEPLOY.withGroup("main"));
         CompletableFuture<HeldLock> second = queue(client, DEPLOY.withGroup("main"), 1);
@@ -67,7 +67,7 @@ class RequestOptionsTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void grantsRequestedElementOrNumberOfElements(boolean hasLease) throws Exception {
+    void locksNamedElementOrRequestedNumberOfElementsInResourceSet(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         LockRequest device = LockRequest.of("red.green.blue");
         HeldLock green = client.acquire(device.withElement("green"));
@@ -115,7 +115,7 @@ class RequestOptionsTest extends ClientFixture {
     }
 
     @Test
-    void holderDescriptionIncludesNameEvenIfLockReasonIsVeryLong() throws Exception {
+    void veryLongReasonForLockingDoesNotPushNameOutOfHolderDescription() throws Exception {
         client(false).acquire(DEPLOY.withReason("\u7dca\u6025".repeat(100)));
         assertThat(client(false).holder(DEPLOY).orElseThrow()).contains("@");
     }

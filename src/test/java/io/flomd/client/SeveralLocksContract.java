@@ -130,7 +130,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void notifiesHolderOnlyOnceWhenClientCloses() throws Exception {
+    void callsLockLossListenerOnceForAllLocksOfRequestWhenClientCloses() throws Exception {
         FlomClient client = client(false);
         HeldLock lock = client.acquire(A.and(B));
         List<LockLoss.Kind> losses = new ArrayList<>();
@@ -158,7 +158,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void cancelsWaitingRequestButKeepsHeldLockWhenClientLeaves() throws Exception {
+    void leaveMethodCancelsWaitingRequestButKeepsHeldLock() throws Exception {
         client(false).acquire(B);
         FlomClient client = client(true);
         client.acquire(LockRequest.ofText("mine"));

@@ -43,7 +43,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesUnsafeOptionsWhenServerCannotGrantLocksAtomically() throws Exception {
+    void refusesOptionsThatNeedAtomicGrantWhenServerIsTooOld() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(LockRequest.ofText("/prod"));
         Map<String, LockRequest> unsafe = Map.of(
@@ -67,7 +67,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void upgradingReadLockFailsWithDeadlockOnOlderServer(boolean hasLease) throws Exception {
+    void reportsDeadlockWhenServerIsTooOldToUpgradeReadLock(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock read = client.acquire(A.withMode(LockMode.PR).ownedByThread());
 
@@ -91,7 +91,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesChildLockWhenServerLacksSupport() throws Exception {
+    void refusesChildLockWhenServerDoesNotSupportChildLocks() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(A);
         String key = owner.key().orElseThrow();

@@ -58,7 +58,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newRequestReplacesWaitingOneWithSameGroupNameAndALockInCommon(boolean hasLease) throws Exception {
+    void newRequestReplacesWaiterOfSameRequestGroupIfTheirLocksOverlap(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
                 client(hasLease).acquireAsync(A.and(B).withGroup("main"));
@@ -104,7 +104,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void receivesLongElementNamesWithoutTruncation() throws Exception {
+    void receivesLongNamesOfGrantedSetElementsWithoutTruncation() throws Exception {
         LockRequest sets = LockRequest.of("a" + "x".repeat(399) + ".y");
         for (String first : List.of("b", "c")) {
             sets = sets.and(LockRequest.of(first + "x".repeat(399) + ".y"));

@@ -60,7 +60,7 @@ class TextNameTest {
     }
 
     @Test
-    void escapesEachLevelOfPath() {
+    void escapesSlashAndPercentSignWithinPathSegments() {
         assertThat(TextName.path(List.of("jobs", "a/b", "100%")).text()).isEqualTo("/jobs/a%2Fb/100%25");
         assertThat(TextName.path(List.of("a")).text()).isEqualTo("/a");
         assertThat(TextName.path(List.of("jobs", "-".repeat(300))).text())

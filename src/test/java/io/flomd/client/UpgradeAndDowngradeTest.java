@@ -50,7 +50,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesToDowngradeParentBelowChildLockMode(boolean hasLease) throws Exception {
+    void refusesDowngradeThatWouldMakeParentLockWeakerThanItsChild(boolean hasLease) throws Exception {
         HeldLock parent = client(hasLease).acquire(WRITE);
         HeldLock child = client(hasLease).acquire(WRITE.under(parent));
 

@@ -61,7 +61,7 @@ class ClusterStateTest {
      * therefore raises the next token to the wall-clock time, so that no token is issued twice.
      */
     @Test
-    void advancesFencingTokenToWallClockAfterElection() {
+    void raisesNextFencingTokenToCurrentTimeAfterLeaderElection() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t", "u");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
@@ -89,7 +89,7 @@ class ClusterStateTest {
      * from the recovery.
      */
     @Test
-    void advancesFencingTokenOnlyOnceAfterClusterRecovery() {
+    void repeatedRecoveryEntriesDoNotAdvanceFencingTokenAgain() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
@@ -134,7 +134,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void expiresNodeExactlyWhenItsLeaseRunsOut() {
+    void releasesLocksOfNodeExactlyWhenItsLeaseRunsOut() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         assertThat(table.expirations(LEASE - 1, node -> false)).isEmpty();
@@ -151,7 +151,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void lastMomentHeartbeatKeepsNodeAlive() {
+    void heartbeatAtTheMomentOfLeaseExpiryKeepsNodeAlive() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE, renew(1, 1), expire(1, 1), expire(2, 1)));
@@ -161,7 +161,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void newLeaderGivesEveryNodeAFullLease() {
+    void leaderChangeRestartsLeaseTimeOfEveryNode() {
         begin();
         table.apply(1, entry(1, LEASE - 1, renew(2, 1)));
         table.apply(2, start(2));
@@ -170,7 +170,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void shorterLeaseSettingDoesNotShortenRunningLeases() {
+    void loweringLeaseDurationDoesNotShortenExistingNodeLeases() {
         begin();
         table.apply(2, start(2, LEASE / 5));
         table.apply(2, entry(2, 1, renew(1, 1)));
@@ -181,7 +181,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void releasesOldLocksWhenNodeRejoins() {
+    void rejoiningNodeLosesTheLocksThatItHeldBefore() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, 2, open("a", 1), open("a", 3)));
@@ -205,7 +205,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void ignoresRequestToRemoveNodeUntilItsLeaseHasExpired() {
+    void ignoresRemovalOfNodeWhoseLeaseIsStillValid() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE - 1, bar("a", "ada: old")));
@@ -223,7 +223,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void canRemoveNodeFromClusterBeforeItHasEverServedClients() {
+    void canRemoveNodeThatHasNeverServedClients() {
         begin();
         table.apply(1, entry(1, 1, bar("c", "ada: new"), open("c", 1)));
         assertThat(table.removal("c")).isEqualTo("ada: new");
@@ -238,7 +238,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void rejectsCommandToUpgradeLockTableWhenFollowerSendsIt() {
+    void doesNotLetFollowerRaiseLockTableVersion() {
         byte[] message = commands(1, 1, 1, List.of(new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 0)));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MessageValidator.isUrgent(message))

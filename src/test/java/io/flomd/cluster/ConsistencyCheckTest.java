@@ -26,7 +26,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void stopsNodeWhenItsDigestDiffersFromMajority() {
+    void stopsNodeWhenItsLockTableDigestDiffersFromMajority() {
         checks.begin(7);
         add("n1", 5);
         assertThat(add("n2", 6)).isNull();
@@ -34,7 +34,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void keepsNodeRunningWhenItsDigestMatchesMajority() {
+    void keepsNodeRunningWhenItsLockTableChecksumMatchesMajority() {
         checks.begin(7);
         add("n3", 6);
         add("n1", 5);
@@ -43,7 +43,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void noNodeStopsWhenNoDigestHasMajority() {
+    void noNodeIsStoppedWhenAllThreeTableDigestsDiffer() {
         checks.begin(7);
         add("n1", 4);
         add("n2", 5);

@@ -21,7 +21,7 @@ class MembershipLeaseTest {
             new MembershipLease(new SlewingClock(() -> monotonicMicros + jumpMicros, () -> monotonicMicros * 1_000));
 
     @Test
-    void expiresAfter80PercentOfLeaseTime() {
+    void nodeTreatsItsLeaseAsExpiredAfter80PercentOfLeaseTime() {
         assertThat(lease.isExpired()).isTrue();
         long sent = lease.beginHeartbeat(LEASE);
         monotonicMicros += 3_999;
@@ -37,7 +37,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void pausedLeaseIsConfirmedOnlyByHeartbeatSentAfterPauseBegan() {
+    void heartbeatSentBeforeLeaseWasPausedDoesNotResumeIt() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         monotonicMicros++;
         long beforePause = lease.beginHeartbeat(LEASE);
@@ -53,7 +53,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void pausedLeaseExpiresWhenNoHeartbeatIsConfirmedInTime() {
+    void leaseExpiresWhenItStaysPausedForTooLong() {
         lease.pause(LEASE);
         monotonicMicros += 3_999;
         assertThat(lease.isPaused()).isTrue();
@@ -63,7 +63,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void lateHeartbeatReplyDoesNotShortenLease() {
+    void outOfOrderHeartbeatReplyDoesNotShortenMembershipLease() {
         long first = lease.beginHeartbeat(LEASE);
         monotonicMicros += 500;
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
@@ -74,7 +74,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void membershipIsUnconfirmedAfterSystemSleepUntilNewHeartbeatSucceeds() {
+    void nodeDoubtsItsClusterMembershipAfterSystemSleepUntilNewHeartbeatSucceeds() {
         for (long jump : new long[] {-LEASE, LEASE, 1_000 * LEASE}) {
             long before = lease.beginHeartbeat(LEASE);
             lease.onConfirmed(before, LEASE);

@@ -62,7 +62,7 @@ class PendingCommandsTest {
     }
 
     @Test
-    void isFullExactlyAtCommandLimit() {
+    void queueIsFullWhenNumberOfPendingCommandsReachesLimit() {
         add(PendingCommands.MAX_COMMANDS - 1);
         assertThat(stream.isFull()).isFalse();
         add(1);

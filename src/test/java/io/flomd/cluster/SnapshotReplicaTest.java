@@ -56,7 +56,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void excludesEntriesAddedAfterSnapshotStarted() {
+    void snapshotOmitsLocksAcquiredWhileItIsBeingWritten() {
         begin();
         lock("r");
         long then = checksum();
@@ -80,7 +80,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void abortsSnapshotWhenTooManyLogEntriesArriveWhileItIsBeingRead() {
+    void abortsSnapshotInProgressWhenTooManyLogEntriesQueueUp() {
         begin();
         Iterator<byte[]> snapshot = shadow.segments();
         snapshot.next();
@@ -98,7 +98,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void appliesEntriesAfterRestoredSnapshot() {
+    void appliesNewLogEntriesOnTopOfRestoredSnapshot() {
         begin();
         lock("r");
         SnapshotReplica other = new SnapshotReplica(Runnable::run, told::put, (where, cause) -> {});
@@ -138,7 +138,7 @@ class SnapshotReplicaTest {
      * the shutdown.
      */
     @Test
-    void discardsTableDigestThatIsComputedAfterShutdown() {
+    void discardsTableDigestIfProcessShutsDownWhileComputingIt() {
         begin();
         add(entry(1, 2, check(9)));
         shadow.catchUp();

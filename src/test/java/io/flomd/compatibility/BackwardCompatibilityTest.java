@@ -62,7 +62,7 @@ class BackwardCompatibilityTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void metersKeepReleasedNamesAndLabels(Release release) {
+    void metersKeepNamesAndLabelsOfEarlierReleases(Release release) {
         compare(release, "meters.txt", Today.meters(), (line, released) -> false);
     }
 

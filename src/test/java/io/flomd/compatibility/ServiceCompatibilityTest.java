@@ -77,7 +77,7 @@ class ServiceCompatibilityTest {
     }
 
     @Test
-    void httpRoutesStillReturnAllReleasedFields() throws IOException, InterruptedException {
+    void httpRoutesStillReturnEveryFieldOfEarlierRelease() throws IOException, InterruptedException {
         BackwardCompatibilityTest.compare(
                 release, "http.txt", Today.routes(http, locks), BackwardCompatibilityTest::asksForMore);
     }

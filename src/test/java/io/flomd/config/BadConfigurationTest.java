@@ -102,7 +102,7 @@ class BadConfigurationTest {
                     flom.discovery.max-replies-per-second | 0         | 1 to 1000000
                     flom.discovery.max-replies-per-source-per-second | 1000001 | 1 to 1000000
                     """)
-    void reportsInvalidValueWithTheAllowedValues(String key, String value, String allowed, CapturedOutput output) {
+    void listsAllowedValuesWhenSettingIsInvalid(String key, String value, String allowed, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=" + value)).isNotNull();
         assertThat(output.getOut().lines())
                 .anyMatch(line -> line.startsWith(key + " = " + value + ": invalid value (\"" + key + "\"")
@@ -114,7 +114,7 @@ class BadConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"flom.daemon.unicast-address", "flom.server.max-message-bytes", "flom.daemon.nothing"})
-    void escapesControlCharactersInInvalidValue(String key, CapturedOutput output) {
+    void escapesControlCharactersWhenLoggingInvalidValue(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=a\u001b[2J\u202e\nsecond line"))
                 .isNotNull();
         assertThat(output.getOut())
@@ -256,7 +256,7 @@ class BadConfigurationTest {
     }
 
     @Test
-    void ignoresVariablesMeantForTheClientOrSetByKubernetes() {
+    void ignoresClientAndKubernetesEnvironmentVariables() {
         Map<String, Object> variables = Map.of(
                 "FLOM_TRACE_MASK", "0x8",
                 "FLOM_JAVA", "/usr/bin/java",

@@ -34,14 +34,14 @@ class EffectiveLimitsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {64, 85, 128, 256, 341, 512, 1_024, 4_096, 31_000, 33_000, 64_000, 1_000_000})
-    void automaticLimitsTogetherFitIntoTheHeap(long lastingMegabytes) {
+    void memoryNeededForAllAutomaticLimitsFitsIntoHeap(long lastingMegabytes) {
         EffectiveLimits limits = of(lastingMegabytes);
         assertThat(limits.neededBytes()).isLessThanOrEqualTo(lastingMegabytes * MEGABYTE * 85 / 100);
         assertThat(limits.fit()).isTrue();
     }
 
     @Test
-    void neverLowersLimitsWhenHeapGrows() {
+    void largerHeapNeverResultsInLowerLimits() {
         EffectiveLimits before = of(8);
         for (long megabytes = 9; megabytes < 100_000; megabytes += 1 + megabytes / 50) {
             EffectiveLimits now = of(megabytes);
@@ -56,7 +56,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void capsAutomaticLimitsOnAHugeHeap() {
+    void capsLimitsDerivedFromHeapSizeWhenHeapIsHuge() {
         EffectiveLimits limits = of(500_000);
         assertThat(limits.lockLimits().get(TableLimit.WAITERS_PER_RESOURCE)).isEqualTo(200_000);
         assertThat(limits.lockLimits().get(TableLimit.LOCKS_PER_SESSION)).isEqualTo(10_000);
@@ -74,7 +74,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void usesConfiguredLimitsUnchanged() {
+    void doesNotAdjustLimitsThatAreConfiguredExplicitly() {
         EffectiveLimits limits = of(
                 128,
                 "--flom.locking.max-resources=7",

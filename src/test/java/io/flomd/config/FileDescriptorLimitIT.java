@@ -26,7 +26,7 @@ class FileDescriptorLimitIT {
     private Path folder;
 
     @Test
-    void rejectsExcessClientsButKeepsLocksAndHttpWorking() throws Exception {
+    void rejectsExcessClientsBeforeRunningOutOfFileDescriptors() throws Exception {
         Path log = folder.resolve("log");
         Process process = start(log);
         List<TestClient> served = new ArrayList<>();

@@ -117,7 +117,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void requiresCertificateKeyAndCaFilesToEnableTls(CapturedOutput output) throws IOException {
+    void tlsRequiresCertificateAndPrivateKeyAndCaCertificate(CapturedOutput output) throws IOException {
         String files = "[TLS]\nTlsCertificate=/c\nTlsPrivateKey=/k\nTlsCheckPeerId=yes\n";
         assertThat(effective("--flom.config-file=" + file("flom.conf", files + "TlsCaCertificate=/a\n")))
                 .endsWith(
@@ -218,7 +218,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void yamlSettingOverridesFlomConfOnlyWhenItDiffersFromDefault() throws IOException {
+    void nonDefaultYamlValueOverridesFlomConfButDefaultValueDoesNot() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\nMulticastPort=29001\n");
         String copy;
         try (InputStream in = FlomKey.class.getResourceAsStream("/application.yml")) {

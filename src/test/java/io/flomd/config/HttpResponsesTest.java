@@ -90,7 +90,7 @@ class HttpResponsesTest {
     }
 
     @Test
-    void acceptsUnencodedCharactersOnTheManagementPort() throws IOException {
+    void managementPortAcceptsUrlWithUnencodedPercentSign() throws IOException {
         assertThat(typed("local.management.port", "/actuator/health?now=100%")).startsWith("HTTP/1.1 200 ");
     }
 

@@ -21,7 +21,7 @@ class MemoryReleaseTest {
     }
 
     @Test
-    void collectsGarbageOnceWhenIdleAfterStartup() {
+    void runsSingleGarbageCollectionWhenServerBecomesIdleAfterStartup() {
         pass(MemoryRelease.IDLE_INTERVALS - 1, MemoryRelease.BUSY);
         assertThat(collections).isZero();
 
@@ -41,7 +41,7 @@ class MemoryReleaseTest {
     }
 
     @Test
-    void defersGarbageCollectionWhileTableIsLarge() {
+    void doesNotTriggerIdleGarbageCollectionWhileLockTableIsLarge() {
         tableBytes = MemoryRelease.MAX_TABLE_BYTES + 1;
         pass(100, Duration.ZERO);
         assertThat(collections).isZero();

@@ -175,7 +175,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void warnsAboutCertificateExpiryAgainAfterClockIsSetBack(CapturedOutput output) {
+    void keepsWarningAboutCertificateExpiryAfterClockIsSetBack(CapturedOutput output) {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now().plus(Duration.ofDays(3_650)));
         InstantSource clock = now::get;
         start(of(new TestAuthority(folder).files("one")), clock.withZone(ZoneOffset.UTC));
@@ -209,7 +209,7 @@ class ServerTlsTest {
             '' | '' | '' | true | b | need | -
             '' | '' | '' | false | '' | none | -
             """)
-    void rejectsContradictorySettings(
+    void rejectsIncompleteOrContradictoryTlsSettings(
             String certificate, String key, String ca, boolean check, String bundle, String auth, String problem) {
         TlsProperties properties = new TlsProperties(certificate, key, ca, check, bundle, auth, Duration.ofSeconds(5));
         if (problem == null) {

@@ -25,7 +25,7 @@ class ServiceHelpTest {
     }
 
     @Test
-    void returnsNullWhenNeitherHelpNorVersionIsRequested() throws IOException {
+    void producesNoTextWhenNeitherHelpNorVersionIsRequested() throws IOException {
         assertThat(ServiceHelp.answerTo("--flom.daemon.unicast-port=1", "help")).isNull();
     }
 }

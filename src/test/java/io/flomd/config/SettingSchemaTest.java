@@ -39,7 +39,7 @@ class SettingSchemaTest {
     private static final String OTHERS = "(?i)^([^f]|f[^l]|fl[^o]|flo[^m]|flom[^.]|f$|fl$|flo$)";
 
     @Test
-    void chartSchemaMatchesThePropertiesRecords() throws IOException {
+    void chartSchemaMatchesConfigurationPropertiesOfServer() throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(FILE));
         assertThat(lines).containsSubsequence(BEGIN, END);
         List<String> settings = lines.subList(lines.indexOf(BEGIN) + 1, lines.indexOf(END));

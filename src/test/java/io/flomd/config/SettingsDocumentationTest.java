@@ -69,7 +69,7 @@ class SettingsDocumentationTest {
     }
 
     @Test
-    void configurationPageMatchesThePropertiesRecords() throws IOException {
+    void configurationPageMatchesTheSettingsDefinedInCode() throws IOException {
         Path file = Path.of("src/docs/configuration.md");
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
         bySection().forEach((section, keys) -> {
@@ -87,7 +87,7 @@ class SettingsDocumentationTest {
     }
 
     @Test
-    void configurationPageMapsEveryFlomConfKey() throws IOException {
+    void configurationPageListsEquivalentPropertyForEveryFlomConfKey() throws IOException {
         String guide = Files.readString(Path.of("src/docs/configuration.md"));
         FlomConfSource.PROPERTIES.forEach(
                 (original, ours) -> assertThat(guide).contains("| `" + original.key() + "` | `" + ours.name() + "` |"));

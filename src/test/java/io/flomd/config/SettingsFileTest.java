@@ -179,7 +179,7 @@ class SettingsFileTest {
                     cluster.data-directory   | '/var/lib/flomd'       | without surrounding quotes
                     cluster.data-directory   | /var/lib/flomd # disk  | without a trailing comment
                     """)
-    void rejectsEnvironmentValueThatContainsQuotesOrComment(
+    void rejectsEnvironmentVariableWithQuotedValueOrTrailingComment(
             String key, String value, String cause, CapturedOutput output) {
         String variable = "FLOM_" + key.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
         assertThatThrownBy(() -> Bound.run(Map.of(variable, value))).isNotNull();
@@ -216,7 +216,7 @@ class SettingsFileTest {
     }
 
     @Test
-    void reportsUtf16FileWithoutByteOrderMark(CapturedOutput output) {
+    void rejectsUtf16FileThatHasNoByteOrderMark(CapturedOutput output) {
         assertThatThrownBy(() -> start("a.yml", "flom: {}\n", StandardCharsets.UTF_16LE))
                 .isNotNull();
         assertThat(output)

@@ -167,7 +167,7 @@ class StartTest {
     }
 
     @Test
-    void isLiveButNotReadyWhileTheListenerIsStopped() throws Exception {
+    void isLiveButNotReadyWhileLockServerIsStopped() throws Exception {
         try (ConfigurableApplicationContext context = start()) {
             context.getBean(FlomServer.class).stop();
             assertThat(get(context, "health/readiness").statusCode()).isEqualTo(503);
@@ -179,7 +179,7 @@ class StartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--flom.discovery.enabled=false", "--flom.daemon.multicast-address= "})
-    void isReadyWhenDiscoveryIsDisabled(String argument, CapturedOutput output) throws Exception {
+    void serverReportsReadyEvenWhenDiscoveryIsDisabled(String argument, CapturedOutput output) throws Exception {
         try (ConfigurableApplicationContext context = start(argument)) {
             assertThat(get(context, "health/readiness").body())
                     .contains("\"discovery\":\"off\"")
@@ -207,7 +207,7 @@ class StartTest {
     }
 
     @Test
-    void warnsWhenReachableFromOtherHostsWithoutTlsOrRules(CapturedOutput output) {
+    void warnsWhenListeningOnAllAddressesWithoutTlsOrAccessRules(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.daemon.unicast-address=0.0.0.0")) {
             awaitLog(context);
             assertThat(output.getOut().lines().filter(line -> line.contains(" WARN ")))
@@ -220,7 +220,7 @@ class StartTest {
     }
 
     @Test
-    void exitsAfterIdleTimeout() {
+    void idleServerExitsAfterConfiguredTimeout() {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.daemon.lifespan=300")) {
             await().atMost(Duration.ofSeconds(60)).until(() -> !context.isActive());
         }
@@ -309,7 +309,7 @@ class StartTest {
         "key-store, missing.p12, Could not load store from 'missing.p12'",
         "bundle, missing, SSL bundle name 'missing' cannot be found",
     })
-    void explainsMissingHttpsFiles(String key, String value, String why, CapturedOutput output) {
+    void explainsStartupFailureWhenHttpsCertificateOrKeyIsMissing(String key, String value, String why, CapturedOutput output) {
         assertThatThrownBy(() -> start("--server.ssl." + key + "=" + value)).isNotNull();
         assertThat(output)
                 .contains("cannot set up HTTPS: ")

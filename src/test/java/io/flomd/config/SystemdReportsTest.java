@@ -30,14 +30,14 @@ class SystemdReportsTest {
             new SystemdReports(messages::add, () -> status, Duration.ofHours(2).plusSeconds(1));
 
     @Test
-    void reportsReadyOnceItServesLocks() {
+    void tellsSystemdThatServerIsReadyWhenItCanServeLocks() {
         reports.report(Duration.ZERO);
         reports.report(SHORTLY);
         assertThat(messages).containsExactly("READY=1\nSTATUS=serving locks on 127.0.0.1 port 28015");
     }
 
     @Test
-    void signalsReadinessAfterOneMinuteEvenWithoutPeers() {
+    void tellsSystemdAfterOneMinuteThatNodeIsReadyEvenIfItStillWaitsForPeers() {
         status = of("waits for n2");
         reports.report(Duration.ZERO);
         reports.report(SystemdReports.MAX_START.minusNanos(1));
@@ -93,7 +93,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void keepsReportingAfterAReportFails(@TempDir Path folder) {
+    void keepsSendingPeriodicStatusToSystemdAfterOneAttemptFails(@TempDir Path folder) {
         AtomicInteger tried = new AtomicInteger();
         try (NotifySocket socket = new NotifySocket(folder + "/none")) {
             socket.repeat(

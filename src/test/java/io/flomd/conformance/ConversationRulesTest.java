@@ -43,7 +43,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-202")
-    void includesServerIdInInitialAnswer() {
+    void includesServerPeerIdInAnswerToLockRequest() {
         Peer peer = peer();
         for (String name : new String[] {"first", "second"}) {
             peer.client.send(Peer.request(name, Peer.EX));
@@ -90,7 +90,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-206")
-    void sendsNoAnswerAndKeepsConnectionOpenAfterUnlock() {
+    void unlockGetsNoAnswerAndLeavesConnectionOpen() {
         Peer peer = peer();
         peer.lock("u");
         peer.release("u");
@@ -222,7 +222,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-216")
-    void secondRequestReplacesFirstWhileClientWaitsForResourceToBeCreated() {
+    void newRequestFromSameClientReplacesRequestWaitingForResourceCreation() {
         Peer waiter = peer();
         assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -253,7 +253,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-218")
-    void answersDiscoveryOnlyBeforeFirstLockRequest() {
+    void answersDiscoveryQueryUnlessConnectionHasAlreadyRequestedLock() {
         Peer peer = peer();
         String answer = Peer.message(
                 4, 16, "<network address=\"\" port=\"" + server().address().getPort() + "\"/>");

@@ -30,7 +30,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-702")
-    void pathLockBlocksSamePathAncestorsAndDescendants() {
+    void lockOnPathBlocksThatPathAndItsAncestorsAndDescendants() {
         peer().ask("/h/b/c", "mode=5 create=1");
         for (String path : new String[] {"/h", "/h/b", "/h/b/c", "/h/b/c/d", "/h/b/c/d/e"}) {
             assertThat(peer().ask(path, "mode=1")).as(path).isEqualTo(BUSY);
@@ -53,7 +53,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-704")
-    void releasesOnlyGivenPathOnUnlock() {
+    void unlockingParentChildOrSiblingPathDoesNotReleaseLock() {
         Peer holder = peer();
         holder.lock("/u/b");
         for (String other : new String[] {"/u", "/u/b/c", "/u/x"}) {
@@ -80,7 +80,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-706")
-    void requestForMissingPathWaitsUntilAnyPathWithSameTopLevelIsCreated() {
+    void requestForMissingPathWaitsUntilItsTopLevelPathIsCreated() {
         Peer waiter = peer();
         Peer blocked = peer();
         assertThat(waiter.ask("/w/x", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);

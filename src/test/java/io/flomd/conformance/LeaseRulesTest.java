@@ -104,7 +104,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-353")
-    void releasesLockByRequestNumber() {
+    void releasingOneOfTwoRequestsForSameResourceKeepsTheOther() {
         Peer peer = leased("a353");
         peer.say(lock(1, "a353", SHARED));
         peer.say(lock(2, "a353", SHARED));
@@ -177,7 +177,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-358")
-    void refusesInvalidLeaseValueWithoutClosingConnection() {
+    void refusesInvalidLeaseParametersWithoutClosingConnection() {
         Peer peer = peer();
         assertThat(peer.say(lock(1, "a358", Peer.EX))).isEqualTo(INVALID_OPTION + " bad-value 1");
         assertThat(peer.say(Peer.lease("short", TTL))).isEqualTo(INVALID_OPTION + " bad-value");
@@ -193,7 +193,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-360")
-    void grantsDelayedRequestThatArrivesAfterHigherNumberedOnes() {
+    void grantsDelayedRequestEvenIfLaterRequestsArrivedFirst() {
         Peer peer = leased("a360");
         for (int number = 2; number <= 66; number++) {
             assertThat(peer.say(Peer.unlock(number, "a360"))).isEqualTo(OK + " released " + number);

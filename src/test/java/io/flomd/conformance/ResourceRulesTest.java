@@ -63,7 +63,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-315")
-    void lifespanOfZeroOrLessCountsAsOneSecond() {
+    void treatsZeroOrNegativeResourceLifespanAsOneSecond() {
         for (int lifespan : new int[] {0, -5}) {
             String name = "l315x" + (lifespan + 5);
             Peer peer = peer();
@@ -80,7 +80,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-316")
-    void laterRequestCannotChangeLifespanOfExistingResource() {
+    void laterRequestCannotChangeHowLongUnusedResourceIsKept() {
         Peer creator = peer();
         creator.ask("l316", "mode=1 create=1 lifespan=0");
         Peer later = peer();
@@ -115,7 +115,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-318")
-    void compatibleRequestIsGrantedWhileOthersWait() {
+    void newReaderJoinsCurrentReaderEvenThoughWriterIsWaiting() {
         peer().ask("q318", "mode=3 create=1");
         assertThat(peer().lock("q318")).isEqualTo(ENQUEUED);
         assertThat(peer().ask("q318", "mode=3 wait=0")).isEqualTo(GRANTED);
@@ -155,7 +155,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-322")
-    void overtakingLimitCanBeZeroOrUnlimited() {
+    void overtakingOfWaitersCanBeDisabledOrAllowedWithoutLimit() {
         overtakes("q322", ownServer(limits(10, 10, 10, 0)), 0);
         TestServer unbounded = ownServer(limits(10, 10, 10, -1));
         Peer reader = peer(unbounded);

@@ -37,7 +37,7 @@ class SequenceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-803")
-    void transactionalSequenceReissuesRolledBackValuesFirst() {
+    void transactionalSequenceReissuesRolledBackValuesBeforeNewOnes() {
         Peer one = peer();
         Peer two = peer();
         Peer three = peer();

@@ -22,7 +22,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-602")
-    void searchesForFreeElementInRoundRobinOrder() {
+    void searchesResourceSetForFreeElementInRoundRobinOrder() {
         Peer kept = peer();
         Peer peer = peer();
         assertThat(kept.lock("a.b.c")).isEqualTo(GRANTED + " a");
@@ -36,7 +36,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-603")
-    void elementListedTwiceCanBeGrantedTwice() {
+    void setThatListsAnElementTwiceCanGrantItToTwoClients() {
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().tryLock("same.same")).isEqualTo(BUSY);
@@ -44,7 +44,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-604")
-    void grantsReleasedElementToFirstWaiter() {
+    void grantsReleasedElementOfResourceSetToFirstWaiter() {
         Peer red = peer();
         Peer green = peer();
         Peer first = peer();

@@ -61,7 +61,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void nextWaiterGetsLockAfterOperatorReleasesIt() {
+    void nextWaiterGetsLockAfterOperatorRevokesItFromHolder() {
         RunningProcess holder = service().hold("ended");
         RunningProcess next = service().ask("ended");
         Page page = browser().open();

@@ -72,7 +72,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void operatorCanReserveAndReleaseLock() throws Exception {
+    void operatorCanTakeLockFromItsHolderAndReleaseItAgain() throws Exception {
         service().client("anna@web1 stuck.sh[1]", "/disks");
         service().client("bob@web2 waits.sh[2]", "/disks");
         Page page = openAsOperator("#/resource?name=/disks");
@@ -124,7 +124,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void showsOnlyHoldersOfSelectedPath() {
+    void selectingAPathShowsItsHoldersButNotThoseOfSiblingPaths() {
         for (int customer = 1000; customer < 1010; customer++) {
             service().client("shop@app1 java[" + customer + "]", "/tree/customers/" + customer);
         }

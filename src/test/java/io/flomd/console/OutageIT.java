@@ -211,7 +211,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void showsLocksAndCorrectUptimeDespiteUnknownUrlAndWrongBrowserClock() {
+    void consoleToleratesUnknownUrlAndWrongBrowserClock() {
         service().client("anna@web1 clock.sh[1]", "clock");
         Page page = browser().open();
         page.clock()

@@ -57,7 +57,7 @@ class DiscoveryResponderTest {
     }
 
     @Test
-    void joinsGroupOnlyOnConfiguredInterface() throws Exception {
+    void joinsMulticastGroupOnConfiguredInterfaceAndNoOther() throws Exception {
         TestResponder.Settings settings = TestResponder.settings().withInterface(TestResponder.loopbackName());
         try (TestResponder server = TestResponder.started(settings);
                 TestQuery client = TestQuery.multicast("239.255.0.1", server.port())) {

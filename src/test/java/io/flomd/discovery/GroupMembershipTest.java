@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void updatesGroupMembershipWhenInterfacesChange(boolean epoll) throws Exception {
+    void joinsAndLeavesMulticastGroupAsInterfacesComeAndGo(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));

@@ -141,7 +141,7 @@ class QueryHandlerTest {
      * for the excess.
      */
     @Test
-    void pausesReadingInProportionToDatagramsOverRateLimit() throws Exception {
+    void pausesReadingLongerWhenBurstOfDatagramsExceedsRateLimit() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -172,7 +172,7 @@ class QueryHandlerTest {
     }
 
     @Test
-    void doesNotResumeReadingAfterClose() throws Exception {
+    void doesNotResumeReadingQueriesAfterChannelIsClosed() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1), OWN);
         query(channel, OTHER);

@@ -25,14 +25,14 @@ class DocPageTest {
     }
 
     @Test
-    void projectPagesHaveValidMarkersAndLinks() {
+    void projectDocumentationPassesAllLinkAndCodeBlockChecks() {
         Path root = Path.of("").toAbsolutePath();
         assertThat(DocPage.all(root)).hasSizeGreaterThan(15);
         assertThat(DocRules.findings(root)).isEmpty();
     }
 
     @Test
-    void doesNotCheckOutputOfSkippedCommand() throws IOException {
+    void skipsDocExampleAndItsExpectedOutputWhenItNeedsExternalProgram() throws IOException {
         String run = "<!-- run -->\n```\ntrue\n```\n<!-- output -->\n```\n```\n";
         write("src/docs/a.md", "<!-- run with curl -->\n```\ncurl -V\n```\n<!-- output -->\n```\ncurl …\n```\n" + run);
         assertThat(LivePage.withoutPrograms(DocPage.of(project.resolve("src/docs/a.md"))))
@@ -57,7 +57,7 @@ class DocPageTest {
                 "1. a list\n    with more of it",
                 "no link: `[x](nowhere.md)`"
             })
-    void acceptsValidMarkersAndLinks(String text) throws IOException {
+    void acceptsPageWithValidLinksAndExampleAnnotations(String text) throws IOException {
         write("same.txt", "same\n");
         write("src/docs/a.md", text + "\n");
         assertThat(DocRules.findings(project)).isEmpty();
@@ -79,7 +79,7 @@ class DocPageTest {
                 "[x](#nowhere)",
                 "[x](README.md#nowhere)"
             })
-    void reportsInvalidMarkerOrBrokenLink(String text) throws IOException {
+    void reportsWronglyMarkedCodeBlockOrBrokenLink(String text) throws IOException {
         write("other.txt", "other\n");
         write("src/docs/a.md", text + "\n");
         assertThat(DocRules.findings(project)).singleElement().asString().startsWith("src/docs/a.md:");

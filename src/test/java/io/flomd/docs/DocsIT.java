@@ -44,17 +44,17 @@ class DocsIT {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void everyCommandOnPageSucceeds(String page, @TempDir Path folder) throws IOException {
+    void everyCommandInDocumentationSucceeds(String page, @TempDir Path folder) throws IOException {
         live.run(DocPage.of(PROJECT.resolve(page)), folder, false);
     }
 
     @Test
-    void findsPagesWhoseCommandsNeedOnlyShellAndJdk() {
+    void listOfPagesRunnableWithShellAndJdkIncludesMainGuides() {
         assertThat(LivePage.pages(true)).contains("README.md", "src/docs/flom.md", "src/docs/migrating.md");
     }
 
     @Test
-    void failsWhenCommandFailsOrOutputDiffers(@TempDir Path folder) throws IOException {
+    void documentationCheckFailsWhenCommandFailsOrPrintsUnexpectedOutput(@TempDir Path folder) throws IOException {
         try (DocShell shell = new DocShell(folder, Map.of(), Map.of())) {
             shell.run("greeting=hello");
             shell.run("echo $greeting");

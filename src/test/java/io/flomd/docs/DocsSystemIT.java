@@ -35,7 +35,7 @@ class DocsSystemIT {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void everyCommandOnPageSucceeds(String name, @TempDir Path folder) throws IOException {
+    void everyExampleCommandInDocumentationSucceeds(String name, @TempDir Path folder) throws IOException {
         DocPage page = DocPage.of(PROJECT.resolve(name));
         SystemRequirements.requirePrograms(LivePage.programs(page));
         live.run(page, folder, true);

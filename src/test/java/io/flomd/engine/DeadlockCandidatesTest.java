@@ -100,7 +100,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
      */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4})
-    void resolvesTwoDeadlocksThatShareOneRequest(int level) {
+    void resolvesTwoDeadlocksThatInvolveTheSameWaitingRequest(int level) {
         engine = engine(level);
         candidates = new DeadlockCandidates(
                 watch, engine, DeadlockDetector.Action.END, this, DeadlockCandidates.MAX_POSSIBLE);

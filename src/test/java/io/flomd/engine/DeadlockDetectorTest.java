@@ -62,7 +62,7 @@ class DeadlockDetectorTest {
      * reports the cycle.
      */
     @Test
-    void leavesDeadlockUnresolvedWhenTaskIdsAreMissing() {
+    void reportsDeadlockWithoutResolvingItWhenClientsSendNoTaskNames() {
         LockingThreads threads = new LockingThreads(new Random(1), 8, 1, false, (process, thread) -> null);
         threads.run(Duration.ofSeconds(30));
         assertThat(threads.ended).isEmpty();
@@ -71,7 +71,7 @@ class DeadlockDetectorTest {
 
     /** Runs the detector on its own thread, with more waiting requests than its event queue can hold. */
     @Test
-    void findsDeadlockWhenEventQueueOverflows() {
+    void detectorStillFindsDeadlockAfterItsEventQueueOverflows() {
         DeadlockDetector watch = new DeadlockDetector(DeadlockDetector.Action.END, 10);
         List<Deadlock> ended = new CopyOnWriteArrayList<>();
         List<LockEffect> refusals = new CopyOnWriteArrayList<>();

@@ -64,7 +64,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void jumpsWhenWallClockStaysFarAheadForOneMinute() {
+    void jumpsToWallClockTimeAfterLaggingFarBehindItForOneMinute() {
         long before = clock.nowMicros();
         wallErrorMicros = 2 * HOUR;
         pass(61 * SECOND);
@@ -98,7 +98,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void staysWithinTenPercentOfRealClockSpeed() {
+    void clockSpeedStaysWithinTenPercentOfRealTimeDespiteWallClockJumps() {
         Seeds.checkEach(200, random -> {
             wallErrorMicros = 0;
             SlewingClock any = clock();

@@ -44,7 +44,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void notifiesSessionsInOrderBeforeAcquireOrReleaseReturns() {
+    void deliversGrantsInOrderBeforeAcquireOrReleaseCallReturns() {
         LockSession holder = open("holder");
         LockSession reader = open("reader");
         LockSession other = open("other");
@@ -114,7 +114,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void stopsWhenDeadlineHandlingFails() {
+    void engineStopsWhenTimerCallbackThrows() {
         AtomicReference<Runnable> callBack = new AtomicReference<>();
         AtomicBoolean clockWorks = new AtomicBoolean(true);
         IllegalStateException planted = new IllegalStateException("planted");

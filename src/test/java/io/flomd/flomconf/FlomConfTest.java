@@ -100,7 +100,7 @@ class FlomConfTest {
     }
 
     @Test
-    void ignoresInvalidEscapeSequenceInUnusedValue() throws FlomConfException {
+    void ignoresInvalidEscapeSequenceInOverriddenOrUnknownSetting() throws FlomConfException {
         assertThat(parse("[Resource]\nName=a\\b\nName=c\n[Mine]\nKey=a\\b").text(FlomConfKey.RESOURCE_NAME))
                 .isEqualTo("c");
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that the Dockerfile agrees with the rest of the project and works with common builders. */
 class DockerfileTest {
     @Test
-    void defaultVersionMatchesPom() throws IOException {
+    void defaultImageVersionMatchesPomVersion() throws IOException {
         String project = first("<artifactId>flomd</artifactId>\\s*<version>([^<]+)</version>", "pom.xml");
         assertThat(first("(?m)^ARG VERSION=(\\S+)$", "Dockerfile")).isEqualTo(project);
     }
@@ -29,7 +29,7 @@ class DockerfileTest {
      * that is specific to BuildKit.
      */
     @Test
-    void usesNoBuildKitOnlySyntax() throws IOException {
+    void avoidsSyntaxThatRequiresBuildKit() throws IOException {
         assertThat(Files.readString(Path.of("Dockerfile")))
                 .doesNotContainPattern("\\$\\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)")
                 .doesNotContainPattern("--(mount|chmod|link|parents|exclude|network)\\b|<<");

@@ -53,7 +53,7 @@ class SystemdUnitIT {
     }
 
     @Test
-    void unitPassesVerification() {
+    void systemdAnalyzeFindsNoProblemsInUnitFile() {
         assertThat(analyze("verify", unit.toString())).doesNotContain("flomd.service");
     }
 

@@ -104,7 +104,7 @@ class JournalTest {
     }
 
     @Test
-    void busyResourceKeepsOnlyItsLatestEvents() {
+    void dropsOldestEventsWhenHistoryOfResourceIsFull() {
         for (int i = 0; i < ResourceHistories.MAX_PER_RESOURCE; i++) {
             nowMicros++;
             lock("busy");

@@ -169,7 +169,7 @@ class TimelineTest {
     }
 
     @Test
-    void leaksNoRequestsAfterRandomMultiLockWorkload() {
+    void spanRecorderLeaksNoRequestsUnderRandomMultiLockWorkload() {
         Seeds.check(100, CompoundTraces::of, trace -> {
             LockTable traced = trace.newTable();
             List<Span> spans = new ArrayList<>();
@@ -192,7 +192,7 @@ class TimelineTest {
     }
 
     @Test
-    void evictsOldestRequestWhenLimitIsExceeded() {
+    void forgetsOldestOpenRequestWhenTooManyAreTracked() {
         AtomicInteger evictions = new AtomicInteger();
         OpenRequests requests = new OpenRequests(evictions::incrementAndGet);
         OpenRequests.Request request = new OpenRequests.Request(request("a", true, "why"), 0);

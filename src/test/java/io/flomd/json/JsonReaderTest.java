@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonReaderTest {
     @Test
-    void readsMembersInAnyOrderAndIgnoresUnexpectedTypes() throws IOException {
+    void readsFieldsInAnyOrderAndTreatsFieldOfWrongTypeAsEmpty() throws IOException {
         JsonObject object = JsonReader.parseObject("""
                 { "list": [{"n": 1}, null, {"n": -2e1}], "token": 9223372036854775807,
                   "inner": {"text": "a"}, "flag": true, "empty": {} }""");

@@ -86,7 +86,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void keepsRemainingLocksWhenOperatorTakesOverOneLock() {
+    void requestKeepsItsOtherLocksWhenOperatorTakesOneAway() {
         String both = "resource=/a&resource=/b";
         put(first, 1, both);
 

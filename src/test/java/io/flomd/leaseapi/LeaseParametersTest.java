@@ -76,7 +76,7 @@ class LeaseParametersTest {
     }
 
     @Test
-    void parsesAllParametersOfOneRequest() throws IOException, InterruptedException {
+    void parsesRequestThatHasAllParameters() throws IOException, InterruptedException {
         String body =
                 "resource=pool[5]&mode=PR&quantity=2&name=nightly&lifespan=0&poll=25s&ttl=60s&wait=10m&hold=1.5h&keep=1d";
         assertThat(put("9223372036854775807", body, SECRET).body().toString())

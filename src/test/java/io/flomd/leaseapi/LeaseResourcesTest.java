@@ -54,7 +54,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void warnsWhenNameWithDotsBecomesResourceSet() {
+    void warnsThatNameWithDotsIsTreatedAsSetOfResources() {
         for (String options : new String[] {"", "quantity=1", "", "wait=1m&poll=0"}) {
             assertThat(warning(put("main.main1.func1", options)))
                     .startsWith("'main.main1.func1' is a set of 3 elements")
@@ -64,12 +64,12 @@ class LeaseResourcesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kind=set", "element=four", "quantity=2"})
-    void doesNotWarnAboutDottedNameWhenOptionsShowThatSetIsIntended(String options) {
+    void doesNotWarnAboutDotsInNameWhenRequestExplicitlyAsksForSet(String options) {
         assertThat(warning(put("one.two.three.four.five.six.seven", options))).isEmpty();
     }
 
     @Test
-    void treatsNameWithOneDotAsResourceSetOnlyWhenExplicitlyRequested() {
+    void dottedNameIsAcceptedAsResourceSetOnlyWithKindParameter() {
         assertThat(put("left.right", "").body().get("detail").asString()).contains("kind=set");
         assertThat(put("left.right", "kind=set").body().get("element").asString())
                 .isEqualTo("left");
@@ -82,12 +82,12 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void warnsThatPathEndingInBracketedNumberIsOneLockNotASemaphore() {
+    void warnsThatPathWithSemaphoreSyntaxIsTreatedAsSingleLock() {
         assertThat(warning(put("/teams/blue[2]", ""))).contains("is a single lock", "kind=semaphore");
     }
 
     @Test
-    void sharesPermitsBetweenEquivalentSemaphoreNames() {
+    void differentSpellingsOfSemaphoreNameShareTheSamePermits() {
         assertThat(warning(put("/teams/red[3]", "kind=semaphore"))).isEmpty();
         assertThat(warning(put("teams/red[3]", ""))).isEmpty();
         assertThat(warning(put(ResourceName.ofSemaphore("teams/red", 3).text(), "")))

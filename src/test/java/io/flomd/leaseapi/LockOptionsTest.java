@@ -68,7 +68,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void newRequestReplacesWaiterInSameGroup() {
+    void newRequestReplacesWaitingRequestThatHasTheSameGroupName() {
         put(anna, "resource=/group");
         put(ben, "resource=/group&wait=1h&poll=0&group=main&reason=build+1");
         put(carl, "resource=/group&wait=1h&poll=0&group=main&reason=build+2");
@@ -120,7 +120,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesLockOptionsWhileClusterUpgradeIsInProgress() {
+    void refusesRequestWithReasonOrSeveralLocksDuringClusterUpgrade() {
         server.leases.isOld = true;
         try {
             for (String form : new String[] {"resource=/old&reason=x", "resource=/old&resource=/older"}) {
@@ -139,7 +139,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void grantsOperatorTakeoverAheadOfAllWaiters() {
+    void operatorTakesLockFromHolderAheadOfWaitingClients() {
         put(anna, "resource=/over/a");
         put(carl, "resource=/over&wait=1h&poll=0");
         assertThat(takeOver("resource=/over").body().get("parameter").asString())
@@ -156,7 +156,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesTakeoverThatReusesNumberOfWaitingRequest() {
+    void returns409WhenForcedAcquireReusesRequestNumberOfWaitingRequest() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");

@@ -101,7 +101,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void releasesOtherLocksWhenOneIsBusy() {
+    void holdsNoneOfTheRequestedLocksWhenOneOfThemIsBusy() {
         put(ben, 1, "resource=/b");
         for (int i = 0; i < 2; i++) {
             Answer busy = put(anna, 1, "resource=/a&resource=/b&resource=/c&keep=1h");
@@ -151,7 +151,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void cancelsWaitingRequestWhenClientReleasesIt() {
+    void deletingWaitingRequestCancelsItAndFreesItsLocks() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&resource=/c&wait=1h"));
@@ -162,7 +162,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void revokesWholeRequestWhenOneLockIsRevoked() {
+    void revokingOneLockAlsoRevokesOtherLocksOfSameRequest() {
         String token = put(anna, 1, "resource=/a&resource=/b")
                 .body()
                 .get("locks")
@@ -180,7 +180,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void revokesWholeRequestWhenOneLockIsTakenOver() {
+    void releasesAllLocksOfRequestWhenOperatorForciblyAcquiresOneOfThem() {
         put(anna, 1, "resource=/a&resource=/b");
         assertThat(server.askAsOperator(ben, "PUT", "/locks/1/take-over", "ttl=1m&resource=/a&reason=urgent")
                         .status())
@@ -307,7 +307,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void grantsHundredsOfAlternatingRequestsForOneAndTwoLocks() {
+    void leaseCanAlternateHundredsOfTimesBetweenSingleLockAndMultiLockRequests() {
         for (int number = 1; number < 400; number++) {
             String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
             assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);

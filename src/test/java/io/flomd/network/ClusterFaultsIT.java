@@ -111,7 +111,7 @@ class ClusterFaultsIT {
     }
 
     @Test
-    void otherNodesKeepGrantingLocksWhenOneIsKilled() {
+    void clusterKeepsGrantingLocksWhenLeaderOrFollowerIsKilled() {
         for (int i = 0; i < ROUNDS; i++) {
             kill("leader killed", nodes.leader());
             kill("follower killed", nodes.follower());
@@ -179,7 +179,7 @@ class ClusterFaultsIT {
     }
 
     @Test
-    void tokensKeepIncreasingWhenAllNodesRestart() {
+    void fencingTokensKeepIncreasingWhenAllNodesRestart() {
         for (int i = 0; i < ROUNDS; i++) {
             survive("all restarted", nodes.names(), () -> {
                 nodes.names().forEach(nodes::kill);

@@ -127,7 +127,7 @@ class FullTableIT {
     }
 
     @Test
-    void fullServerStaysHealthyDuringConnectionFlood() {
+    void serverWithFullLockTableStaysHealthyDuringConnectionFlood() {
         try (FloodedServer server = FloodedServer.start(Size.SMALL.options, "flom.server.first-message-timeout=1h")) {
             Fill fill = fill(server, Kind.SHORT_NAMES, () -> {
                 List<FloodClient> clients = new ArrayList<>();

@@ -20,7 +20,7 @@ class LockHistoryTest {
     }
 
     @Test
-    void reportsOverlappingHolds() {
+    void reportsTwoClientsHoldingLockAtSameTime() {
         assertThat(faults(false, new Hold("n1", 5, 0, 10), new Hold("n2", 7, 9, 20)))
                 .singleElement()
                 .asString()
@@ -36,13 +36,13 @@ class LockHistoryTest {
     }
 
     @Test
-    void doesNotReportOverlappingHoldsIfNodeWasFrozen() {
+    void allowsLockHoldersToOverlapIfANodeWasFrozen() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 7, 9, 20)))
                 .isEmpty();
     }
 
     @Test
-    void reportsFencingTokenThatDoesNotIncreaseEvenIfNodeWasFrozen() {
+    void requiresIncreasingFencingTokensEvenIfANodeWasFrozen() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 5, 12, 20)))
                 .hasSize(1);
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 4, 12, 20)))

@@ -255,7 +255,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void newKindsOfMessageShareOneRateLimitOnceTooManyAreTracked() {
+    void messageTypesBeyondTrackingLimitShareOneRateLimit() {
         LogRateLimiter rate = new LogRateLimiter(1, () -> 0, () -> {});
         for (int i = 0; i < LogRateLimiter.MAX_KINDS; i++) {
             rate.decide(null, log, Level.WARN, "kind " + i + " {}", new Object[] {1}, null);

@@ -38,7 +38,7 @@ class LeaseEndMetersTest {
     private final LeaseEndMeters ends = new LeaseEndMeters(meters);
 
     @Test
-    void reportsLockHolderAsVanishedWhenItsLeaseExpires(CapturedOutput log) {
+    void reportsClientAsVanishedWhenItsLeaseExpiresWhileItHoldsLocks(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 0);
         acquire(ANNA, 2, "/report", 0);
@@ -54,7 +54,7 @@ class LeaseEndMetersTest {
     }
 
     @Test
-    void doesNotWarnWhenLeaseExpiresDuringMinimumHoldTimeOfItsLock(CapturedOutput log) {
+    void doesNotWarnAboutExpiredLeaseWhileItsLockIsWithinMinimumHoldTime(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 60 * SECOND);
         pass(30);
@@ -68,7 +68,7 @@ class LeaseEndMetersTest {
      * those leases ended.
      */
     @Test
-    void doesNotWarnOfVanishedClientWhoseLeasePredatesSnapshotRestore(CapturedOutput log) {
+    void logsNoWarningWhenLeaseOpenedBeforeSnapshotRestoreExpires(CapturedOutput log) {
         ReplicatedStateMachine[] machine = new ReplicatedStateMachine[1];
         ReplicatedLog replicated = fake(ReplicatedLog.class, start -> machine[0] = (ReplicatedStateMachine) start[0]);
         new MeteredLog(replicated, meters, ends).start(fake(ReplicatedStateMachine.class, arguments -> null));

@@ -47,7 +47,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void eachNodeCountsOnlyItsOwnClients() {
+    void requestAndHoldMetricsIgnoreClientsOfOtherNodes() {
         SessionId elsewhere = new SessionId(7, 1);
         apply(SessionCommands.open(elsewhere, nowMicros));
         meters.onNode(0);
@@ -115,7 +115,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void countsLockAsLostWhenItEndsWithoutRelease() {
+    void countsLockAsLostWhenSessionClosesWithoutReleasingIt() {
         acquire(ANNE, "a", LockMode.EX, true);
         apply(commands.release(ANNE, nowMicros, ResourceName.of("a"), false));
         assertThat(holdsLost("simple")).isZero();

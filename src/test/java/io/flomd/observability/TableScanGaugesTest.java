@@ -58,7 +58,7 @@ class TableScanGaugesTest {
     }
 
     @Test
-    void retriesScanAfterThreadCouldNotBeStarted() {
+    void retriesLockTableScanAfterWorkerThreadFailsToStart() {
         EngineClock clock = () -> 1_000_000_000;
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
         List<Runnable> looks = new ArrayList<>();

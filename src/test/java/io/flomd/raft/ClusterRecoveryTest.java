@@ -41,7 +41,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void survivorFormsNewClusterThatAcceptsNewMembers() throws Exception {
+    void lastSurvivingNodeFormsNewClusterThatOtherNodesCanJoin() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             ClusterAdmin.Disk before = nodes.start("n1").disk();
             nodes.stop("n1");
@@ -73,7 +73,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void startsNormallyAfterRecoveryRequestWasRefused() throws Exception {
+    void nodeRejoinsClusterAfterRefusingRequestToContinueAlone() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.start("n2");
             Path request = nodes.requestRecovery("n1");
@@ -208,7 +208,7 @@ class ClusterRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void crashDuringRecoveryLeavesEitherOldOrNewCluster(boolean isCommitted) throws Exception {
+    void nodeRestartsWithEitherOldOrNewMembersAfterCrashDuringClusterRecovery(boolean isCommitted) throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             NodeSettings settings = nodes.settings("n1");
             try (DataDirectory directory = DataDirectory.open(settings)) {

@@ -131,7 +131,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void refusesNodeRecordWrittenByLaterRelease() throws IOException {
+    void refusesDataDirectoryWrittenInFormatOfLaterRelease() throws IOException {
         try (TestNodes nodes = new TestNodes(root, 1, null)) {
             Files.writeString(Files.createDirectory(nodes.disk("n1")).resolve("node"), "format=4\nnode=n1\n");
 
@@ -156,7 +156,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void movesLogOfEarlierReleaseOnlyOnceNodeBecomesClusterMember() throws IOException {
+    void doesNotMigrateLogOfEarlierReleaseUntilNodeBecomesClusterMember() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             Path earlierLog = root.resolve("n1/log/" + cluster);

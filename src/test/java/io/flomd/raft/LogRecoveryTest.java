@@ -183,7 +183,7 @@ class LogRecoveryTest {
 
     /** Ratis would consider a log file without a header to be empty, and would delete it together with its records. */
     @Test
-    void reportsDamageWhenFileHasRecordsButNoHeader() throws IOException {
+    void reportsDamageWhenLogFileHasRecordsButNoHeader() throws IOException {
         WrittenLog log = new WrittenLog(7, 190, 380, 570);
         assertDamaged("log_inprogress_0", log.without(0, SECTOR_BYTES), 0);
         assertDamaged("log_inprogress_0", log.without(3, HEADER_BYTES), 0);

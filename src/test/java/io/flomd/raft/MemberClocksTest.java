@@ -64,7 +64,7 @@ class MemberClocksTest {
     }
 
     @Test
-    void nodeWhoseClockIsAheadDoesNotLeadWhileThirdNodeIsDown() throws Exception {
+    void nodeWhoseClockIsAheadDoesNotBecomeLeaderWhenOnlyTwoOfThreeNodesAreUp() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.lead("n3");
             nodes.stop("n1");

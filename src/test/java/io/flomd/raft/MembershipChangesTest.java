@@ -76,7 +76,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void allowsSeveralMinutesForJoinRequest() throws Exception {
+    void sendsJoinRequestWithTimeoutOfSeveralMinutes() throws Exception {
         AtomicLong minutes = new AtomicLong();
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
         try (StubNode slow = new StubNode(

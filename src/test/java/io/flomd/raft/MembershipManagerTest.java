@@ -54,7 +54,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void refusesNewNodeWhileLeaderListsOnlyItselfInMembersSetting() throws Exception {
+    void refusesToAddNodeWhileLeaderIsStillConfiguredAsSingleNodeCluster() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
@@ -109,7 +109,7 @@ class MembershipManagerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void replacesMemberWhenNewNodeHasSameName(boolean isLost) throws Exception {
+    void newNodeReplacesMemberThatHasTheSameName(boolean isLost) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -141,7 +141,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void emptyNodeWithOutdatedMemberListFindsItsCluster() throws Exception {
+    void nodeWithEmptyDiskDetectsExistingClusterEvenIfItsMemberListIsOutdated() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n3");
@@ -160,7 +160,7 @@ class MembershipManagerTest {
 
     /** The settings of n2 have the old address of n3, so n2 reaches only the replaced node. */
     @Test
-    void treatsReplacedNodeAsRemovedWhenItReturns() throws Exception {
+    void replacedNodeThatRestartsLearnsThatItWasRemoved() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -193,7 +193,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void waitsForAdministratorWhenBootstrapIsDisabled() throws Exception {
+    void nodeWaitsForAdministratorToAddItWhenBootstrapIsDisabled() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.mustNotBootstrap.add("n2");
             nodes.startAll();
@@ -204,7 +204,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void reportsInvalidMemberAddressWithoutStopping() throws Exception {
+    void nodeKeepsRunningAndReportsProblemWhenMemberAddressIsInvalid() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             nodes.lists.put(
                     "n1", List.of(nodes.members.get(0), nodes.members.get(1), new NodeAddress("n3", "no_host:1")));

@@ -40,7 +40,7 @@ class NodeRecordTest {
     }
 
     @Test
-    void rejectsRecordWithMemberThatHasNoAddress() {
+    void rejectsNodeStateFileThatListsClusterMemberWithoutAddress() {
         byte[] bytes = Utf8.encode("format=1\nnode=n1\nstate=NEW\nmembers=n1,n2\n");
         assertThatThrownBy(() -> NodeRecord.of(bytes))
                 .isInstanceOf(IllegalArgumentException.class)

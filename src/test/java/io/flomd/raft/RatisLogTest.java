@@ -212,7 +212,7 @@ class RatisLogTest {
     }
 
     @Test
-    void startsWhenAnotherIpAddressUsesSamePort() throws Exception {
+    void startsEvenIfItsPortIsInUseOnAnotherIpAddress() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null);
                 ServerSocket other =
                         new ServerSocket(nodes.settings("n1").listenPort(), 1, InetAddress.getByName("127.0.0.2"))) {

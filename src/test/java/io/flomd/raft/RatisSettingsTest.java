@@ -30,7 +30,7 @@ class RatisSettingsTest {
 
     /** With other values for these settings, Ratis lost acknowledged entries on a full disk or ignored corruption. */
     @Test
-    void usesSettingsThatProtectAcknowledgedEntries() {
+    void configuresRatisNotToLoseAcknowledgedLogEntries() {
         assertThat(Log.appendEntriesComposeEnabled(settings)).isTrue();
         assertThat(Log.asyncFlushEnabled(settings)).isFalse();
         assertThat(Log.unsafeFlushEnabled(settings)).isFalse();

@@ -100,7 +100,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void detectsRemovalAtRestartIfNodeWasRemovedWhileDown() throws Exception {
+    void nodeThatWasRemovedWhileDownDetectsItsRemovalOnRestart() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String removed = nodes.follower();
@@ -187,7 +187,7 @@ class RemovedNodeTest {
      * the change needs a majority of the current four voters.
      */
     @Test
-    void refusesRemovalImmediatelyWhenLeaderHasNoMajority() throws Exception {
+    void refusesToRemoveNodeWithoutMajorityOfCurrentVoters() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 5, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -217,7 +217,7 @@ class RemovedNodeTest {
      * add a removed node must therefore leave the voter with that id in the cluster.
      */
     @Test
-    void refusesToAddRemovedNodeWithOldData() throws Exception {
+    void refusesToAddNodeThatStillHasDataOfRemovedNode() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -315,7 +315,7 @@ class RemovedNodeTest {
 
     /** The log entry that removes a node may be stored in a log and still never be committed. */
     @Test
-    void reportsRemovalOnlyAfterItIsCommitted() throws Exception {
+    void doesNotReportNodeAsRemovedUntilRemovalIsCommitted() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll();
                 NodeLinks links = new NodeLinks(null)) {
             nodes.commit("before");
@@ -334,7 +334,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void refusesToRemoveNodeWhoseClientsAreStillBusyAfterDrainTimeout() throws Exception {
+    void refusesToRemoveNodeWhenItsClientsDoNotFinishWithinDrainTimeout() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll();
                 NodeLinks links = new NodeLinks(null)) {
             nodes.leader();
@@ -352,7 +352,7 @@ class RemovedNodeTest {
      * only later, so the removed node has to keep asking them.
      */
     @Test
-    void asksPeersToConfirmThatNodeWasRemoved() throws Exception {
+    void removedNodeKeepsAskingPeersUntilTheyConfirmItsRemoval() throws Exception {
         AtomicInteger questions = new AtomicInteger();
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
             nodes.commit("before");

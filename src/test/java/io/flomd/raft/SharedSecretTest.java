@@ -72,7 +72,7 @@ class SharedSecretTest {
     }
 
     @Test
-    void jdkAcceptsSelfSignedCertificate() throws Exception {
+    void generatedNodeCertificateIsValidAndSelfSigned() throws Exception {
         X509Certificate certificate = chain(ONE)[0];
         certificate.verify(certificate.getPublicKey());
         certificate.checkValidity();

@@ -109,7 +109,7 @@ class SnapshotStoreTest {
      * snapshot has been written, but before the snapshot itself is in place.
      */
     @Test
-    void keepsChecksumFileWhileSnapshotIsBeingWritten() throws IOException {
+    void cleanupDoesNotDeleteChecksumFileOfUnfinishedSnapshot() throws IOException {
         Path digest = Files.createFile(snapshots().resolve("snapshot.3_10.md5"));
         folder.cleanupOldSnapshots(TWO);
         assertThat(digest).exists();
@@ -187,7 +187,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void deletesIncompleteFilesAtStartup() throws IOException {
+    void deletesPartlyWrittenSnapshotsAtStartup() throws IOException {
         add(10);
         received("one", 20);
         Files.writeString(folder.draft(), "half");
@@ -209,7 +209,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void deletesIncompleteDownloadsWhenSnapshotIsReceived() throws IOException {
+    void deletesPartialSnapshotDownloadsOnceAnotherDownloadCompletes() throws IOException {
         received("one", 20);
         Path complete = received("two", 20);
         Files.createFile(complete.resolve("snapshot.3_20.md5"));

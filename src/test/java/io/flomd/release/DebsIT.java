@@ -18,7 +18,7 @@ class DebsIT {
     private Path folder;
 
     @Test
-    void flomPackageInstallsExecutableManPageAndConfiguration() throws IOException {
+    void flomPackageInstallsCommandWithItsManPageAndConfigurationFile() throws IOException {
         DebContents deb = DebContents.of(Path.of("target", "flom.deb"));
         assertThat(deb.files())
                 .containsKeys(

@@ -122,7 +122,7 @@ class JarsIT {
      * version.
      */
     @Test
-    void versionOverridesNeverDowngradeSpringBootDependencies() throws IOException {
+    void pomPinsNoDependencyToOlderVersionThanSpringBootUses() throws IOException {
         String pom = Files.readString(Path.of("pom.xml"));
         Matcher parent = Pattern.compile("spring-boot-starter-parent</artifactId>\\s*<version>(.+?)<")
                 .matcher(pom);
@@ -265,7 +265,7 @@ class JarsIT {
     }
 
     @Test
-    void dependencyCheckTellsJdkClassesFromFlomdAndSpringClasses() {
+    void dependencyCheckDistinguishesJdkClassesFromOtherClasses() {
         assertThat(isInJdk("java.lang.String")).isTrue();
         assertThat(isInJdk("jdk.net.ExtendedSocketOptions")).isTrue();
         assertThat(isInJdk("io.flomd.table.LockTable")).isFalse();

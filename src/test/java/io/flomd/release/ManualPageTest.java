@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ManualPageTest {
     @Test
-    void manualPageMatchesFlomMd() throws IOException {
+    void manPageIsUpToDateWithItsMarkdownSource() throws IOException {
         String page = ManualPage.of(Files.readString(Path.of("src", "docs", "flom.md")));
         GoldenFiles.check(Path.of("src", "main", "man", "flom.1"), page);
     }

@@ -30,7 +30,7 @@ class VersionTest {
         "helm/flomd/Chart.yaml, (?m)(^version: |^appVersion: )\\S+",
         "src/clients/node/package.json, (\"version\": \")[^\"]+"
     })
-    void packageDescriptorHasTheProjectVersion(Path file, String pattern) throws IOException {
+    void dockerfileChartAndNpmPackageHaveTheProjectVersion(Path file, String pattern) throws IOException {
         check(file, Pattern.compile(pattern), ProjectVersion.read());
     }
 
@@ -43,7 +43,7 @@ class VersionTest {
     }
 
     @Test
-    void pagesAndSampleProjectsUseTheProjectVersion() throws IOException {
+    void documentationAndSampleProjectsUseTheProjectVersion() throws IOException {
         List<Path> checked = new ArrayList<>();
         for (Path file : pagesAndPoms()) {
             if (IN_PAGES_AND_SAMPLES.matcher(Files.readString(file)).find()) {

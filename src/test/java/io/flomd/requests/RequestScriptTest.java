@@ -61,7 +61,7 @@ class RequestScriptTest {
             new Party.Relatives(List.of(new Result.Lock("alpha", 1, null)), "key", List.of(), List.of());
 
     @Test
-    void allClientsBehaveAsExpectedOnRandomRequests(@TempDir Path folder) throws IOException {
+    void allClientsGetPredictedResultsForRandomRequestScripts(@TempDir Path folder) throws IOException {
         Path config = Files.writeString(
                 folder.resolve("flom.conf"),
                 "[Resource]\nLease=" + Duration.ofHours(Ask.LONG_TTL_HOURS).toMillis() + "\n");

@@ -126,7 +126,7 @@ class ResourceNameTest {
                 "_t_%S[2147483648]",
                 "_t_/[1]"
             })
-    void rejectsNamesThatMatchNoPattern(String text) {
+    void rejectsMalformedResourceNames(String text) {
         assertThat(ResourceName.ofBytes(text.getBytes(StandardCharsets.UTF_8))).isNull();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ResourceName.of(text))

@@ -65,7 +65,7 @@ class ConversationTest {
     }
 
     @Test
-    void defersAnswersWhileClusterMembershipIsUnconfirmed() {
+    void delaysGrantWhileNodeIsUnsureThatItIsStillAClusterMember() {
         client.say(lock("a"));
         engine.validity = Validity.UNCONFIRMED;
         deliverAll();
@@ -81,7 +81,7 @@ class ConversationTest {
     }
 
     @Test
-    void ignoresMessagesAfterFatalRefusal() {
+    void ignoresFurtherMessagesAfterRefusalThatClosesConnection() {
         client.say(lock("missing", 0) + lock("b") + "<nonsense></msg>");
         deliverAll();
         assertThat(client.answers()).containsExactly(CANNOT_WAIT, "half close");
@@ -130,7 +130,7 @@ class ConversationTest {
     }
 
     @Test
-    void ignoresRemainingRequestsOfHalfClosedConnectionAfterFatalError() {
+    void ignoresQueuedRequestsAfterFatalErrorOnHalfClosedConnection() {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();
@@ -148,7 +148,7 @@ class ConversationTest {
     }
 
     @Test
-    void answersInRequestOrderWhenOneRequestHasInvalidName() {
+    void invalidResourceNameDoesNotChangeOrderOfAnswers() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("no-name") + lock("c"));
@@ -177,7 +177,7 @@ class ConversationTest {
     }
 
     @Test
-    void keepsSendingFencingTokensOnceRequested() {
+    void includesFencingTokenInAllLaterGrantsAfterClientAsksForOne() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c").replace("lifespan", "token=\"1\" lifespan") + lock("d"));
@@ -200,7 +200,7 @@ class ConversationTest {
 
     @Test
     @Rule("LK-227")
-    void closesConnectionWhenOperatorRevokesOneLock() {
+    void closesConnectionOfHolderWhenOperatorRevokesItsLock() {
         client.say(lock("a"));
         deliverAll();
         engine.revoke(client.session.id(), ResourceName.of("a"), engine.lastNumber, "because");
@@ -222,7 +222,7 @@ class ConversationTest {
     }
 
     @Test
-    void closesConnectionWhenFirstMessageTimesOut() {
+    void closesConnectionWhenFirstMessageDoesNotArriveInTime() {
         client.conversation.onTimeout();
         client.conversation.onTimeout();
         deliverAll();

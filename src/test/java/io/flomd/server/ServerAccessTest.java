@@ -77,7 +77,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void doesNotRevealForbiddenResourceNameInWarning() {
+    void warningAboutRelatedLockOmitsNamesThatClientMayNotAccess() {
         server = server("deny from=127.0.0.1 resource=secret*");
         try (TestClient client = server.connect()) {
             LockSession other = server.engine.open(new SessionInfo("test", "other", null, 0), effect -> {});
@@ -92,7 +92,7 @@ class ServerAccessTest {
 
     @ParameterizedTest
     @CsvSource({"deny what=priority, 9, -14", "deny what=priority, 0, 0", "allow;deny, 1, -14", "allow, 1, 0"})
-    void priorityRequiresExplicitPermission(String rules, int priority, int code) {
+    void refusesRequestWithRaisedPriorityUnlessAccessRulesAllowIt(String rules, int priority, int code) {
         server = server(rules.split(";"));
         try (TestClient client = server.connect()) {
             String request =

@@ -74,7 +74,7 @@ class SocketFileTest {
 
     @ParameterizedTest
     @ValueSource(ints = {77, 78, 106, 107})
-    void supportsLongestPathThatSystemAllows(int bytes) throws IOException {
+    void listensOnLongestSocketPathThatSystemAllows(int bytes) throws IOException {
         StringBuilder name = new StringBuilder(folder.resolve("s").toString());
         assertThat(name.length()).isLessThan(77);
         while (name.toString().getBytes(StandardCharsets.UTF_8).length < bytes) {
@@ -90,7 +90,7 @@ class SocketFileTest {
     }
 
     @Test
-    void bindsShortSocketPathEvenIfTemporaryDirectoryIsMissing() throws IOException {
+    void needsNoTemporaryDirectoryToBindSocketWithShortPath() throws IOException {
         Path socket = folder.resolve("s");
         leaveBehind(socket);
         SocketFile file = new SocketFile(socket, folder.resolve("none"));
@@ -131,7 +131,7 @@ class SocketFileTest {
     }
 
     @Test
-    void doesNotReplaceSocketOfServerWithFullBacklog() throws IOException {
+    void doesNotReplaceSocketOfServerThatIsTooBusyToAcceptConnections() throws IOException {
         Path socket = folder.resolve("s");
         List<SocketChannel> line = new ArrayList<>();
         try (ServerSocketChannel busy = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -173,7 +173,7 @@ class SocketFileTest {
     }
 
     @Test
-    void doesNotReplaceRegularFile() throws IOException {
+    void refusesToOverwriteRegularFileAtSocketPath() throws IOException {
         Path file = Files.writeString(folder.resolve("s"), "precious");
         assertThatThrownBy(() -> start(file))
                 .isInstanceOf(ListenException.class)

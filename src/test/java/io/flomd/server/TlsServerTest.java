@@ -190,7 +190,7 @@ class TlsServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void sendsErrorResponseBeforeClosingConnection(String version) throws Exception {
+    void deliversErrorResponseToInvalidRequestBeforeClosingConnection(String version) throws Exception {
         try (TlsClient client = connect(good, version)) {
             assertThat(client.send(lockMessage("_", 5, true)).receive()).contains("rc=\"-14\"");
             assertThat(client.receive()).isEqualTo("<EOF>");
@@ -296,7 +296,7 @@ class TlsServerTest {
     }
 
     @Test
-    void requiresMachineIdToMatchCertificateWhenConfigured() throws Exception {
+    void disconnectsClientWhoseIdDiffersFromCertificateWhenIdCheckIsEnabled() throws Exception {
         restart(true, Duration.ofSeconds(10));
         try (TlsClient client = connect(authority.files("x"))) {
             assertThat(client.send(lockMessage("r", 5, true)).receive()).contains("rc=\"0\"");
@@ -336,7 +336,7 @@ class TlsServerTest {
     }
 
     @Test
-    void garbageAfterHandshakeClosesOnlyThatConnection() throws Exception {
+    void disconnectsClientThatSendsGarbageAfterHandshakeAndKeepsServingOthers() throws Exception {
         try (TlsClient client = connect(good);
                 TlsClient other = connect(good)) {
             other.send(lockMessage("s", 5, true)).receive();

@@ -44,7 +44,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
 
     @ParameterizedTest
     @CsvSource({"0", "1", "4999", "5000", "7999", "8000", "9000"})
-    void measuresSilenceSinceLastReceivedPacket(long sentAfterMillis) {
+    void measuresPeerTimeoutFromLastPacketReceivedNotLastPacketSent(long sentAfterMillis) {
         pass(sentAfterMillis);
         send();
         pass(Math.max(0, 7999 - sentAfterMillis));
@@ -112,7 +112,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void isDisabledWhenChannelProvidesNoTcpStatistics() {
+    void createsNoWatchWhenChannelProvidesNoTcpStatistics() {
         assertThat(UnacknowledgedDataWatch.of(channel, Duration.ofSeconds(8), () -> {}))
                 .isNull();
     }

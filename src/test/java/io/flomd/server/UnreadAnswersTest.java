@@ -80,7 +80,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void reportsConnectionResetOnceDespiteManyPendingAnswers() {
+    void reportsSingleConnectionResetEvenIfManyAnswersArePending() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             fill(server, client);

@@ -16,7 +16,7 @@ class LockSimulationTest {
     private static final int SIMULATIONS = 200;
 
     @Test
-    void everyClientFinishesAndTableEndsEmpty() {
+    void randomWorkloadEndsWithEveryClientFinishedAndNoLocksLeft() {
         Seeds.checkEach(SIMULATIONS, random -> new Simulation(random).run());
     }
 

@@ -41,7 +41,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void idleClusterKeepsWritingHeartbeatsToLogUntilItIsUpgraded() {
+    void idleClusterKeepsWritingHeartbeatsToLogUntilAllNodesRunNewVersion() {
         start(3);
         long before = entries;
         assertThat(nodes).noneMatch(ClusterNode::isQuiescent);
@@ -81,7 +81,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void healthyNodesKeepSessionsWhenIdleNodeFails() {
+    void nodeFailureInMostlyIdleClusterDoesNotEndSessionsOnHealthyNodes() {
         Seeds.checkEach(
                 24,
                 random -> new ClusterSimulation(random, NODES, random.nextInt(NODES))
@@ -90,7 +90,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void locksStaySafeWhenIdleClusterRunsWithRandomMixOfFeatures() {
+    void locksStaySafeInIdleClusterWithRandomlyEnabledFeatures() {
         int[] quiescentVictims = new int[1];
         Seeds.checkEach(
                 48,

@@ -328,7 +328,7 @@ class AutoConfigurationTest {
 
     /** The client is created at startup, so that invalid settings do not go unnoticed until the first call. */
     @Test
-    void createsClientAtStartupWhenLockedMethodExists() {
+    void createsClientEagerlyWhenABeanUsesLockedAnnotation() {
         runner.withBean(LockProvider.class, () -> configuration -> Optional.empty())
                 .withBean(Nightly.class)
                 .run(context -> assertThat(context.getBeanFactory().containsSingleton("flomClient"))
@@ -378,7 +378,7 @@ class AutoConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"spring.aop.auto=false", "spring.aop.auto=true"})
-    void createsProxyEvenWhenSpringAopIsDisabled(String property) {
+    void proxiesBeanWithLockedAnnotationEvenWhenSpringAopIsDisabled(String property) {
         runner.withPropertyValues(property)
                 .withBean(Nightly.class)
                 .run(context -> assertThat(AopUtils.isCglibProxy(context.getBean(Nightly.class)))

@@ -63,7 +63,7 @@ class BundleFilesTest {
     }
 
     @Test
-    void acquiresLockWhenCertificateIsTrusted() {
+    void acquiresLockWhenServerTrustsClientCertificate() {
         application(authority.files("billing")).run(context -> {
             assertThat(context.getBean(FlomLockRegistry.class).obtain("order").tryLock())
                     .isTrue();
@@ -74,7 +74,7 @@ class BundleFilesTest {
     }
 
     @Test
-    void failsWithCertificateFromUntrustedAuthority() {
+    void lockingFailsWhenClientCertificateComesFromUntrustedAuthority() {
         application(new TestAuthority(strangers).files("billing"))
                 .run(context -> assertThatExceptionOfType(FlomException.class)
                         .isThrownBy(() -> context.getBean(FlomLockRegistry.class)

@@ -149,7 +149,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void rejectsUnlockAndExtendCallsWhenAlreadyUnlocked() {
+    void throwsWhenReleasedLockIsUnlockedAgainOrExtended() {
         SimpleLock lock = lock(LONG);
         lock.unlock();
         assertThatIllegalStateException().isThrownBy(lock::unlock);

@@ -234,7 +234,7 @@ class FlomLockRegistryTest {
     }
 
     @Test
-    void reportsLostLockOnNextAttemptToLock() throws Exception {
+    void holderLearnsOfLockLossWhenItTriesToReenterLock() throws Exception {
         lock.lock();
         Instance.revokeAll(server);
         await().atMost(Instance.LIMIT).until(this::isFree);

@@ -96,7 +96,7 @@ class GracefulShutdownTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shutdownWaitsForJobThatGetsItsLockAfterShutdownHasBegun(boolean waitsBefore) {
+    void applicationShutdownWaitsForJobThatGetsItsLockDuringShutdown(boolean waitsBefore) {
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         CompletableFuture<Void> destroying = new CompletableFuture<>();
@@ -144,7 +144,7 @@ class GracefulShutdownTest {
     }
 
     @Test
-    void cancelsWaitingAndNewLockRequestsInLastPhaseOfShutdown() throws Exception {
+    void lastShutdownPhaseCancelsBothWaitingAndNewLockRequests() throws Exception {
         RunningJobs jobs = new RunningJobs(() -> Instance.LIMIT);
         LockRequest request = LockRequest.of("/task");
         try (TestServer server = new TestServer(Instance.LEASES);
@@ -182,7 +182,7 @@ class GracefulShutdownTest {
     }
 
     @Test
-    void closesAllClientsWhenOneListenerThrows() throws Exception {
+    void closesAllClientsEvenIfALockLossListenerThrows() throws Exception {
         ClientCloser closer = new ClientCloser();
         try (TestServer server = new TestServer(Instance.LEASES);
                 Instance first = new Instance(server.address().getPort(), Duration.ofSeconds(30));

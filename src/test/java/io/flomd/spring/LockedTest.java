@@ -238,7 +238,7 @@ class LockedTest {
     }
 
     @Test
-    void acceptsGroupAttributeAndItsDeprecatedAlias() {
+    void readsLockGroupFromCurrentOrDeprecatedAnnotationAttribute() {
         assertThat(Groups.class.getDeclaredMethods())
                 .extracting(method -> new LockedMethods(beans)
                         .find(method, Groups.class)
@@ -248,7 +248,7 @@ class LockedTest {
     }
 
     @Test
-    void returnsEmptyOptionalWhenMethodIsSkipped() throws Exception {
+    void skipsMethodAndReturnsEmptyOptionalWhenLockIsBusy() throws Exception {
         HeldLock held = other.call(() -> other.client.acquire(LockRequest.of("/nested/a")));
         assertThat(nested.find()).isEmpty();
         held.release();
@@ -309,7 +309,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsArgumentInLockNameUnlessItOverridesToString() {
+    void refusesToBuildLockNameFromArgumentWithoutToStringOverride() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> orders.ship(new Key("7")))
                 .withMessageContaining("name '/shipments/#{#key}'")
@@ -333,7 +333,7 @@ class LockedTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void acceptsArgumentInLockNameIfItOverridesToString(Object value) {
+    void lockNameCanUseArgumentWhoseClassHasItsOwnToStringMethod(Object value) {
         assertThat(orders.ship(value)).isEqualTo("shipped");
         assertThat(orders.ship(List.of(value))).isEqualTo("shipped");
     }
@@ -377,7 +377,7 @@ class LockedTest {
     }
 
     @Test
-    void keepsLockAfterInterruptWhileAsyncWorkIsRunning() throws Exception {
+    void keepsLockUntilAsyncWorkEndsEvenIfCallingThreadIsInterrupted() throws Exception {
         Later later = proxy(new Later());
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
@@ -585,7 +585,7 @@ class LockedTest {
     }
 
     @Test
-    void rejectsLockNameThatRefersToMethodParameterWithoutBraces() {
+    void rejectsLockNameWhenParameterReferenceLacksBraces() {
         class Text {
             @Locked("/orders/#id")
             public void change(String id) {}

@@ -151,7 +151,7 @@ class LockedTransactionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void rollsBackWhenLockIsLostAfterLockedMethodReturns(boolean isManagerABean) {
+    void rollsBackWhenLockIsLostBetweenMethodReturnAndCommit(boolean isManagerABean) {
         Store manager = isManagerABean ? store : new Store();
         runner.withUserConfiguration(Transactions.class)
                 .run(context -> assertThatExceptionOfType(LockLostException.class)

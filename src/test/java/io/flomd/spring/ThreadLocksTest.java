@@ -203,7 +203,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackWhenMethodIsInterruptedByLostLock() {
+    void rollsBackTransactionWhenLosingTheLockInterruptsTheMethod() {
         run(shop -> assertRolledBack(() -> {
             // The second call only reuses the lock that the first call acquired, but it must still be interrupted when
             // that lock is lost.
@@ -227,7 +227,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void commitsIndependentTransactionWhenOuterLockIsLost() {
+    void independentInnerTransactionCommitsEvenIfOuterTransactionLostItsLock() {
         run(shop -> assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> inTransaction(manager, () -> {
                     shop.take(this::write);
@@ -281,7 +281,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rejectsUpgradeBlockedByMoreThan64LocksOfSameThread() {
+    void rejectsUpgradeWhenThreadItselfHoldsMoreThan64ConflictingLocks() {
         run(shop -> {
             inTransaction(manager, () -> {
                 IntStream.range(0, LockSelection.MAX_BESIDE).forEach(shop::order);
@@ -318,7 +318,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void secondCallInSameTransactionCannotLockUntilMinimumHoldTimeEnds() {
+    void minimumHoldTimeBlocksReacquiringLockEvenInSameTransaction() {
         run(shop -> inTransaction(manager, () -> {
             assertThat(shop.mail()).isPresent();
             assertThat(shop.mail()).isEmpty();
@@ -344,7 +344,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void methodCanReenterLockThatItsCallerHoldsWithMinimumHoldTime() {
+    void nestedMethodCanReenterLockThatHasAMinimumHoldTime() {
         run(shop -> shop.countOnce(() -> shop.take(this::write)));
         assertThat(database.queryForList("select id from writes")).hasSize(1);
     }
@@ -359,7 +359,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void extendsHoldTimeForEachCallInTransaction() {
+    void laterCallInSameTransactionExtendsHoldTimeOfLock() {
         run(shop -> inTransaction(manager, () -> {
             shop.brief();
             shop.lengthy();

@@ -36,7 +36,7 @@ class AcquireOptionsTest {
     /** Several jobs hold a shared lock, and a maintenance request with a priority waits for them to finish. */
     @ParameterizedTest
     @ValueSource(strings = {"/jobs", "jobs"})
-    void laterSharedRequestDoesNotOvertakePriorityWaiter(String name) {
+    void newReaderDoesNotOvertakeWaitingWriterWithHigherPriority(String name) {
         long job = acquire(name, LockMode.PR, 1, priority(0));
         long maintenance = acquire(name, LockMode.EX, 1, priority(1));
         acquire(name.startsWith("/") ? "/jobs/7" : name, LockMode.PR, 1, priority(0));
@@ -87,7 +87,7 @@ class AcquireOptionsTest {
      * If the holder's next request were queued after the maintenance request, each would wait for the other forever.
      */
     @Test
-    void letsHolderOvertakeHighPriorityWaiterToAvoidDeadlock() {
+    void clientOvertakesHighPriorityWaiterThatItIsAlreadyBlocking() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/c", priority(0));
         SessionId session = new SessionId(0, job);
@@ -102,7 +102,7 @@ class AcquireOptionsTest {
 
     /** If the holder's next request were queued after the promoted waiter, each would wait for the other forever. */
     @Test
-    void letsHolderOvertakeStarvingWaiterToAvoidDeadlock() {
+    void holderOfChildPathOvertakesWaiterForParentPathToAvoidDeadlock() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         long patient = acquire("/jobs", priority(0));
@@ -136,7 +136,7 @@ class AcquireOptionsTest {
 
     /** A flom command that runs inside another flom command is a nested task. */
     @Test
-    void nestedFlomCommandInheritsPriorityOfWaiterBlockedByOuterCommand() {
+    void nestedCommandOvertakesHighPriorityWaiterThatOuterCommandBlocks() {
         acquire("/jobs/a", LockMode.EX, 1, priority(0), "1");
         acquire("/jobs", priority(AcquireOptions.MAX_PRIORITY));
         long inner = acquire("/jobs/b", LockMode.EX, 1, priority(0), "1:2");
@@ -166,7 +166,7 @@ class AcquireOptionsTest {
      * before the older one.
      */
     @Test
-    void delayedOldRequestDoesNotReplaceNewerRequest() {
+    void olderRequestThatArrivesLateDoesNotReplaceNewerOneInSameGroup() {
         long holder = acquire("a", priority(0));
         long newest = acquire("a", new AcquireOptions(0, "deploy", null, "version 8", false, 10));
         log.clear();
@@ -213,7 +213,7 @@ class AcquireOptionsTest {
      * that a client can request.
      */
     @Test
-    void forcedTakeoverOfLockOutranksEvenAnInheritedPriority() {
+    void forcedTakeoverRevokesLockEvenIfHolderInheritedHighestPriority() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         apply(new LockCommand.Acquire(new SessionId(0, job), 2, 0, request("/jobs/b", LockMode.EX, 1)));

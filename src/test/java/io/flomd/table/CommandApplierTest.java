@@ -93,7 +93,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void revokesOnlyTheNamedLock() {
+    void duplicateRevokeCommandDoesNotRevokeLockThatWasAcquiredAgain() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R));
@@ -122,7 +122,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void ignoresSettingsUnlessTheirVersionIsNewer() {
+    void ignoresSettingsUpdateThatIsNotNewerThanCurrentSettings() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R, LockMode.PR));

@@ -192,7 +192,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void reportsUnknownVersionOrKindInErrorMessage() {
+    void errorMessageNamesUnknownFormatVersionOrCommandKind() {
         assertThatThrownBy(() -> CommandCodec.read(new byte[] {2, 9, 0})).hasMessageContaining("version 2");
         assertThatThrownBy(() -> CommandCodec.read(new byte[] {1, 99, 0})).hasMessageContaining("kind 99");
     }

@@ -51,7 +51,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void processesDeadlinesOfTimestampResourcesInSmallerBatches() {
+    void usesSmallerDeadlineBatchesForTimestampResourcesThanForOtherResources() {
         for (int i = 0; i < 60; i++) {
             acquire(A, "_t_%s." + i + "[9]", 0);
             acquire(A, "_t_%s." + i + "[9]", 0);
@@ -79,7 +79,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void newRequestDoesNotFindIdleResourceWhoseRemovalIsOverdue() {
+    void treatsExpiredResourceAsMissingEvenIfCleanupHasNotRemovedItYet() {
         unused(2 * SLICE);
         String last = "r" + (2 * SLICE - 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of(last), LockMode.EX, 0, true, false, 0);
@@ -98,7 +98,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsTimestampLockThatIsDueBeforeHandlingNewRequest() {
+    void grantsOverdueTimestampLockBeforeHandlingNewRequest() {
         waitForTime();
         assertThat(acquire(B, "_t_%M[9]", 60 * SECOND))
                 .hasSize(SLICE + 2)
@@ -106,7 +106,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsOverdueTimestampToWaiterBeforeProcessingRelease() {
+    void grantsTimestampsThatAreAlreadyDueBeforeProcessingRelease() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(commands.release(A, 60 * SECOND, name, false))))
@@ -115,7 +115,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsTimestampLockThatIsDueBeforeHandlingRevocation() {
+    void grantsOverdueTimestampLockBeforeHandlingRevocation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(new LockCommand.RevokeLock(A, name, 2, 60 * SECOND, "x"))))

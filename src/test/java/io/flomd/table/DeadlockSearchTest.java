@@ -87,7 +87,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"2, one", "2, two", "3, two"})
-    void refusesOnlyNewestRequestOfCycle(int level, String named) {
+    void resolvesDeadlockByRefusingItsNewestRequest(int level, String named) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("one", "a", "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
@@ -104,7 +104,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void doesNotRefuseOlderRequestToResolveDeadlock() {
+    void doesNotRefuseOlderOfTwoDeadlockedRequests() {
         ask("one", "a", "x", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);
@@ -134,7 +134,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"x, x", "/tree, /tree/leaf", "/tree/leaf, /tree"})
-    void treatsDeadlockAsUncertainWhenTaskWaitsForItsOwnLock(String first, String second) {
+    void doesNotDeclareDeadlockWhenTaskWaitsForItsOwnLockOnAnotherConnection(String first, String second) {
         ask("cut", "a", first, LockMode.EX);
         ask("new", "a", second, LockMode.EX);
         assertThat(Objects.requireNonNull(check("new").deadlock()).isCertain()).isFalse();
@@ -143,7 +143,7 @@ class DeadlockSearchTest {
 
     /** The task may have abandoned its waiting request because the connection that carried the request broke. */
     @Test
-    void ignoresWaitingRequestWhoseConnectionMayHaveBroken() {
+    void findsNoDeadlockThroughWaiterWhoseConnectionMayHaveBroken() {
         ask("cut", "a", "x", LockMode.EX);
         ask("holder", "b", "y", LockMode.EX);
         ask("cut too", "a", "y", LockMode.EX);
@@ -161,7 +161,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
-    void assumesParentTaskWaitsOnlyForItsNewestSubtask(int level, boolean isDeadlock) {
+    void assumesTaskStopsWaitingForEarlierSubtaskOnceItStartsANewOne(int level, boolean isDeadlock) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("other", "b", "y", LockMode.EX);
@@ -213,7 +213,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void ignoresCycleThatIncludesSemaphore() {
+    void reportsNoDeadlockWhenWaitCycleIncludesSemaphore() {
         ask("one", "a", "n[1]", LockMode.EX);
         ask("two", "b", "y", LockMode.EX);
         ask("one", "a", "y", LockMode.EX);
@@ -250,7 +250,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void reportsNoDeadlockUntilClusterIsUpgraded() {
+    void deadlockDetectionIsOffInFirstLockTableVersion() {
         table = new LockTable(LockTable.FIRST_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);

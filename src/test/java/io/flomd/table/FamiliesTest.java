@@ -19,7 +19,7 @@ class FamiliesTest {
 
     @Test
     @Rule("LK-373")
-    void childLockWaitsOnlyForConflictingSiblings() {
+    void childLockWaitsForConflictingSiblingButNotForUnrelatedWaiter() {
         Client parent = clients.lease(Wish.of("/prod"));
         Client outsider = clients.connect(Wish.of("/prod/db").priority(9));
         Client database = clients.connect(Wish.of("/prod/db").under(parent.token()));
@@ -52,7 +52,7 @@ class FamiliesTest {
     }
 
     @Test
-    void grantsOrdinaryLockWhenOptionalParentLockDoesNotCoverResource() {
+    void grantsIndependentLockWhenResourceIsOutsideOptionalParentLock() {
         long token = clients.connect(Wish.of("a")).token();
 
         clients.connect(Wish.of("a", "b").under(new Parent(token, null, true)));
@@ -72,7 +72,7 @@ class FamiliesTest {
     }
 
     @Test
-    void childLocksTakeTurnsUsingSetElementHeldByTheirParent() {
+    void childLocksOnResourceSetTakeTurnsWithTheirParentsElement() {
         long token = clients.connect(Wish.of("r.g.b g")).token();
         Client first = clients.connect(Wish.of("r.g.b").under(token));
         Client second = clients.connect(Wish.of("r.g.b").under(token));
@@ -85,7 +85,7 @@ class FamiliesTest {
 
     @Test
     @Rule("LK-374")
-    void keepsResourceLockedUntilChildLocksAreReleased() {
+    void resourceStaysLockedAfterParentLockEndsUntilChildLocksAreReleased() {
         Client parent = clients.lease(Wish.of("a"));
         Client running = clients.connect(Wish.of("a").under(parent.token()));
         Client waiting = clients.connect(Wish.of("a").under(parent.token()));
@@ -130,7 +130,7 @@ class FamiliesTest {
     }
 
     @Test
-    void takeoverGetsNextSequenceValueAfterParentLockIsReleased() {
+    void takingOverSequenceLockGetsNextValueAfterParentLockIsReleased() {
         Client parent = clients.connect(Wish.of("_S_x[1]"));
         clients.connect(Wish.of("_S_x[1]").under(parent.token()));
         parent.release();
@@ -169,7 +169,7 @@ class FamiliesTest {
      * The takeover finds each child lock twice: once through its parent lock, and once as a holder in the same tree.
      */
     @Test
-    void canForciblyAcquirePathAboveLockWithMaximumNumberOfChildren() {
+    void canTakeOverPathWhoseSubpathLockHasMaximumNumberOfChildLocks() {
         long token = clients.connect(Wish.of("/t/a")).token();
         for (int i = 0; i < LockTable.MAX_CHILDREN; i++) {
             clients.connect(Wish.of("/t/a/" + i).under(token));

@@ -16,7 +16,7 @@ class FencingTokenTest {
     }
 
     @Test
-    void neverLowersTokenCounter() {
+    void fencingTokenCounterIgnoresAttemptToSetALowerValue() {
         Clients clients = new Clients();
         clients.table().raiseToken(1_000);
         clients.table().raiseToken(10);
@@ -26,7 +26,7 @@ class FencingTokenTest {
 
     /** Nodes of older releases do not raise the token, and all replicas must issue the same tokens. */
     @Test
-    void doesNotRaiseTokenCounterBeforeClusterIsUpgraded() {
+    void ignoresAttemptToRaiseFencingTokenUntilClusterIsUpgraded() {
         Clients clients = new Clients(LockTable.LEVEL_3 - 1);
         clients.table().raiseToken(1_000);
 

@@ -78,7 +78,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void grantsLocksInBatchesToRequestsThatWaitedForResourceCreation() {
+    void grantsWaitingRequestsInBatchesOnceTheirResourceIsCreated() {
         awaitCreation();
         assertThat(granted(acquire(A, "/x/own", LockMode.EX, true)).size()).isEqualTo(1 + SLICE);
         assertThat(table.hasOverdueWork()).isTrue();
@@ -117,7 +117,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void refusesWaitersInBatchesWhenLoweredLimitForbidsMoreTimestamps() {
+    void refusesWaitersInBatchesWhenLimitOnIssuedTimestampsIsLowered() {
         acquire(A, "_t_%S[1]", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "_t_%S[1]", LockMode.EX, true);

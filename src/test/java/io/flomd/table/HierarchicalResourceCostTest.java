@@ -41,7 +41,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void visitsDescendantsOnceWhenManyNestedPathsAreReleased() {
+    void releasingManyNestedPathsTakesSinglePassOverTheirDescendants() {
         LockTable table = table(16);
         String path = "";
         for (int level = 0; level < (int) TableLimit.PATH_LEVELS.initial() - 1; level++) {
@@ -59,7 +59,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void staysFastWithManyWaitingReadersAndWriters() {
+    void grantsReleasedPathInLinearTimeWhenManyReadersAndWritersWait() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -101,7 +101,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void staysFastWhenPathHasManyDescendants() {
+    void lockingAPathStaysFastWhenManyOfItsDescendantsAreLocked() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a/b/" + i, LockMode.PR);

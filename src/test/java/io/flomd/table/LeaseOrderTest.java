@@ -78,7 +78,7 @@ class LeaseOrderTest {
      * twice.
      */
     @Test
-    void allLocksEndUpFreeInAnyCommandOrder() {
+    void leavesNoLockHeldWhenLeaseCommandsArriveShuffledAndDuplicated() {
         Seeds.checkEach(2_000, random -> {
             List<LockCommand> order = new ArrayList<>(conversation());
             order.addAll(conversation());
@@ -150,7 +150,7 @@ class LeaseOrderTest {
 
     /** Commands for connection sessions and for nodes must not apply to the session of a lease. */
     @Test
-    void sessionAndNodeCommandsDoNotAffectLeases() {
+    void leaseIgnoresCommandsMeantForConnectionSessionsOrLostNodes() {
         LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
         conversation().subList(0, 2).forEach(table::apply);
         byte[] before = WholeTable.snapshot(table);

@@ -15,7 +15,7 @@ class LeaseViewsTest {
     private final LockTable table = clients.table();
 
     @Test
-    void listsLeasesInPagesWithTheirRemainingTime() {
+    void paginatesLeasesAndReportsTheirRemainingTime() {
         Client first = clients.lease(Wish.of("a"));
         Client second = clients.lease(Wish.of("b"));
         Client third = clients.lease(Wish.of("c"));
@@ -28,7 +28,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void reportsFinalStatusOfLockRequestOnlyAfterItHasEnded() {
+    void lockRequestHasNoFinalStatusUntilItEnds() {
         Client client = clients.lease(Wish.of("a"));
         assertThat(table.endedRequest(client.key(), 1)).isNull();
 

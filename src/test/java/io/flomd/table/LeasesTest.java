@@ -19,7 +19,7 @@ class LeasesTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
 
     @Test
-    void doesNotGrantSecondLockWhenRequestNumberIsReused() {
+    void reusingRequestNumberDoesNotAcquireAnotherLock() {
         open(ANNA, 30);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE))
                 .containsExactly("created a", "granted 2.1 token 1 now", "stands 1 HELD token 1");
@@ -32,7 +32,7 @@ class LeasesTest {
     }
 
     @Test
-    void rejectsSameRequestNumberWithDifferentContent() {
+    void rejectsDifferentRequestThatReusesARequestNumber() {
         open(ANNA, 30);
         assertThat(acquireElement(ANNA, 1, "r")).contains("stands 1 HELD token 1");
         assertThat(acquireElement(ANNA, 1, "g")).containsExactly("stands 1 OTHER_REQUEST token 1");
@@ -40,7 +40,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsNothingWhenReleaseArrivesBeforeRequest() {
+    void doesNotGrantLockRequestThatArrivesAfterItsOwnRelease() {
         open(ANNA, 30);
         assertThat(release(ANNA, 7)).containsExactly("stands 7 RELEASED");
         assertThat(acquire(ANNA, 7, "a", LockTimes.NONE)).containsExactly("stands 7 RELEASED");
@@ -103,7 +103,7 @@ class LeasesTest {
     }
 
     @Test
-    void forgetsFinishedRequestsInOrderOfCompletion() {
+    void leaseForgetsOldestCompletedRequestsFirstWhenItsHistoryIsFull() {
         open(ANNA, 30);
         acquire(ANNA, 1, "a", LockTimes.NONE);
         for (int other = 2; other <= 100; other++) {
@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsRequestThatArrivesOutOfOrderExactlyOnce() {
+    void grantsRequestThatArrivesOutOfOrderButNotItsLaterDuplicate() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -127,7 +127,7 @@ class LeasesTest {
     }
 
     @Test
-    void acceptsOutOfOrderRequestOnlyIfItsNumberIsUnused() {
+    void acceptsLateRequestUnlessItsRequestNumberWasAlreadyUsed() {
         open(ANNA, 30);
         acquire(ANNA, 3, "a", LockTimes.NONE);
         release(ANNA, 9);
@@ -169,7 +169,7 @@ class LeasesTest {
      * numbers that are skipped from then on.
      */
     @Test
-    void startsTrackingGapsInRequestNumbersOnceClusterIsUpgraded() {
+    void startsRememberingSkippedRequestNumbersAfterClusterUpgrade() {
         LockTable risen = new LockTable(2, table.state.limits, TableZone.UTC, 1);
         risen.apply(new LeaseCommand.Open(ANNA, 0, CLIENT, 30 * SECOND));
         for (int number = 10; number < 10 + EndedRequests.REMEMBERED + 1; number++) {
@@ -239,7 +239,7 @@ class LeasesTest {
      * is allowed to expire them.
      */
     @Test
-    void doesNotCountLeasesAsOverdueWhileExpiryIsPaused() {
+    void reportsNoOverdueWorkWhileLeaseExpiryIsSuspended() {
         open(ANNA, 30);
         open(BEN, 30);
         for (int number = 1; number <= LockTable.MAX_DEADLINES_PER_COMMAND; number++) {

@@ -53,7 +53,7 @@ class LockTableTest {
     }
 
     @Test
-    void dropsQueuedPathRequestsWhenSessionCloses() {
+    void dropsSessionsWaitingRequestsForChildPathsWhenItCloses() {
         open(A, B, C);
         acquire(A, "/t", LockMode.EX);
         acquire(B, "/t/x/1", LockMode.PR);
@@ -125,7 +125,7 @@ class LockTableTest {
     }
 
     @Test
-    void countsHowOftenWaiterIsOvertakenOnlyWhileOvertakeLimitIsSet() {
+    void overtakesBeforeLimitIsSetDoNotCountTowardsOvertakeLimit() {
         open(A, B, C);
         configure(1, -1);
         acquire(A, "r", LockMode.PR);
@@ -139,7 +139,7 @@ class LockTableTest {
     }
 
     @Test
-    void writesIdenticalSnapshotAfterRestore() {
+    void snapshotOfRestoredTableEqualsOriginalSnapshot() {
         open(A, B, C);
         acquire(A, "/a/b", LockMode.EX);
         acquire(B, "/a", LockMode.EX);
@@ -152,7 +152,7 @@ class LockTableTest {
     }
 
     @Test
-    void detectsWhenGivenLimitsOrTimeZoneDifferFromCurrentOnes() {
+    void detectsWhetherLimitsOrTimeZoneHaveChanged() {
         configure(1, 5);
         LockLimits limits = TestLimits.of(10, 10, 10, 5, 10);
         assertThat(table.hasSettings(limits, TableZone.UTC)).isTrue();

@@ -22,7 +22,7 @@ class LostNodeBatchingTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void releasesAllLocksAtOnceWhenTheyFitInOneBatch() {
+    void releasesAllLocksOfLostNodeAtOnceWhenTheyFitInOneBatch() {
         hold(FIRST, SLICE - 1);
         hold(SECOND, 1);
         assertThat(ended(lose(2))).containsExactly("ended 1-1", "ended 1-2");
@@ -30,7 +30,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void releasesManyLocksInSeveralBatches() {
+    void releasesLocksOfLostNodeInBatchesWhenThereAreMany() {
         hold(FIRST, SLICE - 1);
         hold(SECOND, 2);
         hold(THIRD, 1);
@@ -62,7 +62,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void endsOnlyOldSessionsWhenLostNodeReturnsAndOpensNewOne() {
+    void cleanupAfterNodeLossSparesSessionOpenedAfterNodeReturns() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);
@@ -72,7 +72,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void operatorCanRevokeLostSessionBeforeItIsCleanedUp() {
+    void operatorCanRevokeSessionOfLostNodeBeforeItIsCleanedUp() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);

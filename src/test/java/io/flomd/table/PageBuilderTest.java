@@ -39,7 +39,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void paginatesRequestsWaitingForResourceCreation() {
+    void paginatesRequestsThatWaitForResourcesThatDoNotExistYet() {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             acquire(i, "/new/" + i, false);
@@ -52,7 +52,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void itemsThatDoNotMatchFilterStillCountTowardsPageLimit() {
+    void pageLimitCountsScannedItemsRatherThanMatchingItems() {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             acquire(i, "/a/" + i, true);
@@ -78,7 +78,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void resumesCorrectlyWhenLastItemOfPageIsRemoved() {
+    void pagingSkipsAndRepeatsNothingWhenLastItemOfPreviousPageIsRemoved() {
         openSessions();
         for (int i = 0; i < 30; i++) {
             acquire(i, "n[20]", true);

@@ -28,14 +28,14 @@ class PathLockFairnessTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void protectsOnlyOldestWaitersFromBeingOvertaken() {
+    void waitersFarBackInLongQueueAreNotProtectedFromOvertaking() {
         LockTable table = crowd(LockTable.NEWEST_LEVEL);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isTrue();
     }
 
     @Test
-    void protectsAllWaitersFromBeingOvertakenUntilClusterIsUpgraded() {
+    void letsNoRequestOvertakeAWaiterUntilClusterIsUpgraded() {
         LockTable table = crowd(LockTable.LEVEL_3 - 1);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isFalse();

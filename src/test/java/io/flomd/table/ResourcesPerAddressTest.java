@@ -25,7 +25,7 @@ class ResourcesPerAddressTest {
     private long nowMicros;
 
     @Test
-    void refusesNewResourceWhenAddressHasReachedItsLimit() {
+    void refusesNewResourceWhenClientAddressHasUsedUpItsQuota() {
         SessionId first = open("tcp", HOST);
         SessionId second = open("tcp", "192.0.2.7:2");
         assertThat(ask(first, "a")).isEqualTo("granted");
@@ -36,7 +36,7 @@ class ResourcesPerAddressTest {
     }
 
     @Test
-    void appliesOneLimitToAllAddressesInIpv6Network() {
+    void addressesInSameIpv6NetworkShareOneResourceLimit() {
         assertThat(ask(open("tcp", "[2001:db8:0:1:0:0:0:1]:9"), "a")).isEqualTo("granted");
         assertThat(ask(open("tcp", "[2001:db8:0:1:ffff:0:0:1]:9"), "b")).isEqualTo("granted");
         assertThat(ask(open("tcp", "[2001:db8:0:1:1:2:3:4]:9"), "c")).isEqualTo("TOO_MANY_RESOURCES_OF_SOURCE");

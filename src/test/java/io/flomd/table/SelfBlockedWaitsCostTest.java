@@ -27,7 +27,7 @@ class SelfBlockedWaitsCostTest {
     private final LockTable table = new LockTable(TestLimits.of(10, 200_000, 20_000, 16, 10), TableZone.UTC, 1);
 
     @Test
-    void staysFastWhenManyHoldersWaitForMorePermits() {
+    void selfDeadlockCheckStaysFastWhenManyHoldersWaitForMorePermits() {
         crowd("units[1000000]", LockMode.EX, 1, 500_000, 990_000);
     }
 
@@ -54,7 +54,7 @@ class SelfBlockedWaitsCostTest {
     }
 
     @Test
-    void staysFastWhenManyChildPathsAreLocked() {
+    void selfDeadlockCheckStaysFastWhenManyChildPathsAreLocked() {
         open(4);
         for (int i = 0; i < WAITERS / 2; i++) {
             acquire(1, "/a/b/" + i, LockMode.NL, 0);

@@ -49,7 +49,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void detectsSelfDeadlockWhenEarlierRequestOfSameSessionIsGranted() {
+    void refusesWaitingRequestOnceGrantToSameSessionCausesSelfDeadlock() {
         acquire(C, "r", LockMode.EX);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);
@@ -60,7 +60,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void detectsSelfDeadlockOnceRequestCanNoLongerJumpTheQueue() {
+    void refusesQueuedRequestAsSoonAsItStartsWaitingForItsOwnSession() {
         table = table(1);
         acquire(A, "/r/x", LockMode.PR);
         acquire(C, "/r/y", LockMode.EX);
@@ -71,7 +71,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void detectsSelfDeadlockOnceWaitersMayNoLongerOvertakeEachOther() {
+    void refusesWaiterThatWouldBlockItselfAfterOvertakingIsDisabled() {
         table = table(5);
         acquire(A, "n[4]", 1);
         acquire(C, "n[4]", 2);

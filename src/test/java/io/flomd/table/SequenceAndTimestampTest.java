@@ -50,7 +50,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesRequestWhenUniqueTimestampsRunOut() {
+    void refusesRequestWhenTimestampFormatHasNoUnusedValueLeft() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         Set<String> elements = new TreeSet<>();
         long now = 0;
@@ -69,7 +69,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesWaiterWhenResourceCannotRememberMoreIssuedTimestamps() {
+    void refusesWaiterWhenLimitOnIssuedTimestampsIsReached() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 2), "UTC");
         acquire(table, A, "_t_%S[1]", 0);
         acquire(table, B, "_t_%S[1]", SECOND);
@@ -85,7 +85,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void issuesNoMoreThanConfiguredNumberOfTimestamps() {
+    void timestampResourceRefusesRequestsAfterIssuingMaximumNumberOfValues() {
         LockTable table = table(TestLimits.of(10, 10, 10, 16, 3), "UTC");
         for (int i = 0; i < 3; i++) {
             assertThat(element(acquire(table, A, "_t_%S[9]", i * SECOND))).isEqualTo("0" + i);
@@ -97,7 +97,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void issuesNoDuplicateWhenDaylightSavingEnds() {
+    void issuesNoDuplicateTimestampWhenDaylightSavingTimeEnds() {
         LockTable table = table(LockLimits.INITIAL, "Europe/Rome");
         // Start at 02:30 daylight saving time. Half an hour later, clocks go back to 02:00.
         long now = LocalDateTime.of(2026, 10, 25, 0, 30).toEpochSecond(ZoneOffset.UTC) * SECOND;
@@ -237,7 +237,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesSecondTimestampWhenFormatIsTooCoarseToGiveNewValue() {
+    void refusesSecondLockWhenTimestampFormatCannotProduceANewValue() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format : new String[] {"%%H%C", "%%S", "%%H%Y", "%%S%B"}) {
             String name = "_t_" + format + "[9]";

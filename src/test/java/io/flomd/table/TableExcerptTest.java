@@ -44,7 +44,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void excerptIncludesEveryResourceThatSessionHolds() {
+    void partialCopyOfTableIncludesEveryResourceThatSessionHolds() {
         Client holder = clients.connect(Wish.of("a"));
         holder.ask(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b"));
@@ -56,7 +56,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void countsResourcesThatWereNotCopiedTowardsTheResourceLimit() {
+    void excerptOfTableCountsOmittedResourcesTowardsResourceLimit() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("unrelated"));
         Client waiter = clients.connect(Wish.of("a", "b"));
@@ -68,7 +68,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void createsNoExcerptThatWouldExceedMaximumSize() {
+    void returnsNullWhenExcerptWouldHaveTooManyEntries() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("a"));
         ResourceName name = ResourceName.of("a");
@@ -79,7 +79,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void createsNoExcerptForClosedSession() {
+    void copiesNothingFromTableWhenSessionIsAlreadyClosed() {
         Client holder = clients.connect(Wish.of("a"));
         holder.close();
 

@@ -67,7 +67,7 @@ class TimestampResourceCostTest {
     }
 
     @Test
-    void staysFastAfterTimeZoneChange() {
+    void issuingTimestampStaysCheapAfterTimeZoneChange() {
         ResourceName name = ResourceName.of("_t_%M[1000]");
         table.apply(SessionCommands.open(A, 0));
         AcquireRequest request = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);

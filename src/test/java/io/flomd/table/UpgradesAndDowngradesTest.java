@@ -36,7 +36,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void upgradingClientGoesAheadOfBlockedWaiter() {
+    void lockUpgradeOvertakesWaiterThatIsBlockedByTheSameClient() {
         Client order = clients.connect(Wish.of("/orders/7").task("anna"));
         clients.connect(Wish.of("/orders").priority(9));
 
@@ -55,7 +55,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void rejectsUpgradeThatListsMoreThan64HeldLocks() {
+    void rejectsRequestToUpgradeMoreThan64HeldLocksAtOnce() {
         for (int i = 0; i < Compound.MAX_BESIDE; i++) {
             clients.connect(Wish.of("/t/" + i).task("anna"));
         }

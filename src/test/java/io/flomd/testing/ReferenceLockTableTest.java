@@ -45,7 +45,7 @@ class ReferenceLockTableTest {
     }
 
     @Test
-    void reissuesRolledBackSequenceValuesInFifoOrder() {
+    void sequenceResourceReissuesValuesInTheOrderTheyWereRolledBack() {
         for (int session = 1; session <= 3; session++) {
             assertThat(acquire(session, "_S_x[3]", LockMode.EX)).contains("granted " + session + " " + session);
         }

@@ -27,7 +27,7 @@ class TracesTest {
     private final Set<ResourceType> grantedLate = EnumSet.noneOf(ResourceType.class);
 
     @Test
-    void randomCommandsCoverAllBasicOutcomes() {
+    void randomTracesCoverCommonEffectsAndRefusalReasons() {
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = Traces.mixed(new Random(seed));
             ReferenceLockTable table = trace.newReference();
@@ -69,7 +69,7 @@ class TracesTest {
     }
 
     @Test
-    void everyRandomCommandGeneratorProducesConfigurationChanges() {
+    void everyKindOfRandomTraceIncludesConfigurationChanges() {
         List<Function<Random, Trace>> generators =
                 new ArrayList<>(List.of(Traces::mixed, Traces::crowded, Traces::many, Traces::anywhere));
         for (ResourceType type : ResourceType.values()) {
@@ -88,7 +88,7 @@ class TracesTest {
     }
 
     @Test
-    void generatedCommandsSometimesLeaveLockTableWithOverdueWork() {
+    void generatedCommandsSometimesMakeLockTableDeferWork() {
         LockTable table = Traces.many(new Random(1)).newTable();
         int behind = 0;
         for (LockCommand command : Traces.many(new Random(1)).commands()) {

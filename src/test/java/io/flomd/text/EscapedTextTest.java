@@ -26,7 +26,7 @@ class EscapedTextTest {
     }
 
     @Test
-    void escapesDifferentTextsDifferently() {
+    void escapesBackslashSoThatItCannotBeMistakenForEscapedNewline() {
         assertThat(EscapedText.of("a\nb")).isNotEqualTo(EscapedText.of("a\\nb"));
         assertThat(EscapedText.of("a\\nb")).isEqualTo("a\\\\nb");
     }

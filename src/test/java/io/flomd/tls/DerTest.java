@@ -19,7 +19,7 @@ class DerTest {
     }
 
     @Test
-    void concatenatesByteArraysIntoOneElement() {
+    void encodesSeveralByteArraysAsContentOfOneDerSequence() {
         assertThat(Der.element(Der.SEQUENCE, new byte[] {1}, new byte[] {2, 3})).containsExactly(0x30, 3, 1, 2, 3);
     }
 }

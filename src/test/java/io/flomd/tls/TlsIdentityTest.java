@@ -50,7 +50,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void usesAlternativeNameWhenCommonNameIsMissing() throws Exception {
+    void usesSubjectAlternativeNameAsPrincipalWhenCommonNameIsMissing() throws Exception {
         TlsIdentity identity = TlsIdentity.load(
                 authority.files(certificate -> certificate.subject("O=Works").addSanDnsName("host.example")));
         assertThat(identity.names().commonName()).isNull();
@@ -77,7 +77,7 @@ class TlsIdentityTest {
     @EnumSource(
             value = CertificateBuilder.Algorithm.class,
             names = {"rsa2048", "ecp256", "ecp384", "ed25519"})
-    void readsKeysOfEveryKind(CertificateBuilder.Algorithm algorithm) throws Exception {
+    void readsRsaEllipticCurveAndEd25519PrivateKeys(CertificateBuilder.Algorithm algorithm) throws Exception {
         TlsIdentity identity = TlsIdentity.load(authority.files(certificate -> certificate.algorithm(algorithm)));
         assertThat(identity.key()).isNotNull();
     }
@@ -144,7 +144,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void rejectsPartiallyWrittenFile() throws Exception {
+    void rejectsTruncatedCaCertificateFile() throws Exception {
         TlsFiles files = authority.files("4711");
         String one = Files.readString(files.caCertificate()).strip();
         String two = one + "\n" + one;
@@ -170,7 +170,7 @@ class TlsIdentityTest {
     }
 
     @Test
-    void readsFileAtSizeLimitAndRejectsLargerOne() throws Exception {
+    void rejectsCertificateFileAboveSizeLimit() throws Exception {
         TlsFiles files = authority.files("4711");
         String certificate = Files.readString(files.certificate());
         Files.writeString(files.certificate(), certificate + " ".repeat(PemFile.MAX_BYTES - certificate.length()));

@@ -131,7 +131,7 @@ class ApiBodyTest {
     }
 
     @Test
-    void rejectsBodyWithUnsupportedCharsetTypeOrCompression() throws IOException, InterruptedException {
+    void rejectsUnsupportedContentTypeOrCharsetOrCompression() throws IOException, InterruptedException {
         assertProblem(put("name=é".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "name", "UTF-8 text");
         assertProblem(put("{\"name\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1), KEY, "k"), "body", "UTF-8 text");
         String types = "application/x-www-form-urlencoded or application/json, in UTF-8";

@@ -100,7 +100,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void slowRequestIsExemptFromIdleTimeout() throws IOException {
+    void idleTimeoutDoesNotCloseConnectionThatIsWaitingForResponse() throws IOException {
         try (RouteServer server = start(Duration.ofMillis(200))) {
             Socket waits = ask(server, "/api/v1/work");
             for (int i = 0; i < 3; i++) {
@@ -169,7 +169,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void longPollConnectionCountsTowardsLimitOnceItIsAnswered() throws IOException {
+    void answeredLongPollConnectionCountsTowardsConnectionLimit() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             ask(server).close();
             List<Socket> waits = List.of(ask(server), ask(server));

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ThrottledExecutorTest {
     @ParameterizedTest
     @CsvSource({"0, 0", "1000000, 4000000", "2500000, 10000000", "3600000000000, 10000000"})
-    void pausesInProportionToTaskDuration(long taskNanos, long pauseNanos) throws Exception {
+    void pausesAfterEachTaskInProportionToHowLongItRan(long taskNanos, long pauseNanos) throws Exception {
         AtomicLong clock = new AtomicLong(123);
         ThrottledExecutor worker = new ThrottledExecutor("throttled", clock::get, clock::addAndGet);
         try {

@@ -142,7 +142,7 @@ class MessageReaderTest {
     }
 
     @Test
-    void parses64BitTokens() throws MalformedMessageException {
+    void parses64BitFencingTokens() throws MalformedMessageException {
         for (long token : new long[] {0, 1, Long.MAX_VALUE, Long.MIN_VALUE}) {
             assertThat(answer("token=\"" + token + "\"").token()).isEqualTo(token);
         }

@@ -45,7 +45,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void marksRequestThatHasOptionsWithPlusSign() throws MalformedMessageException {
+    void prefixesResourceNameWithPlusSignWhenRequestHasOptions() throws MalformedMessageException {
         String text = "<\"why\">\n'&";
         assertThat(encode(withOptions("a.b", new OptionAttributes(0, null, null, null))))
                 .endsWith("<resource name=\"K2EuYg==\" wait=\"1\" quantity=\"2\" create=\"1\" lifespan=\"0\""
@@ -60,7 +60,7 @@ class MessageWriterTest {
 
     @ParameterizedTest
     @CsvSource({"+a, ''", "+a, ' quantity=\"2\"'", "a, ' priority=\"9\"'"})
-    void decodesNoOptionsWhenNamePrefixOrOptionAttributesAreMissing(String name, String attributes)
+    void requestHasNoOptionsUnlessItHasBothPlusPrefixAndOptionAttributes(String name, String attributes)
             throws MalformedMessageException {
         String message = encode(new LockRequest("p", name, 5, true, 0, true, 0, false));
         LockRequest read = (LockRequest) RecordedMessages.read(message.replace("/></msg>", attributes + "/></msg>"));
@@ -69,7 +69,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void writesQueuePositionAndWarning() throws MalformedMessageException {
+    void encodesQueuePositionAndWarningInLockAnswer() throws MalformedMessageException {
         LockAnswer answer = new LockAnswer(16, "p", -14, null, null, "anna", null, 3, "\"a\"");
         assertThat(encode(answer))
                 .endsWith("<answer rc=\"-14\" holder=\"anna\" position=\"3\" warning=\"&quot;a&quot;\"/></msg>");

@@ -63,7 +63,7 @@ class MutatedMessagesTest {
     private int refused;
 
     @Test
-    void resultDoesNotDependOnHowInputIsSplit() {
+    void parsesCorruptedMessagesTheSameWayWhateverTheChunkSize() {
         Seeds.checkLists(MUTANTS, MutatedMessagesTest::mutant, this::isReadOrRefused);
         assertThat(read).as("mutants that are still messages").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);
         assertThat(refused).as("mutants that are not").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);

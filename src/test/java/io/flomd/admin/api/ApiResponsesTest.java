@@ -348,7 +348,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void waitGraphOmitsHoldersOfUnrelatedPaths() {
+    void waitGraphOmitsHoldersOfPathsThatBlockNoWaiter() {
         LockSession above = api.session("192.0.2.1:1");
         ApiServer.lock(above, "/prod/customers", LockMode.PR);
         ApiServer.lock(api.session("192.0.2.2:2"), "/prod/customers", LockMode.CR);
@@ -465,7 +465,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void returns400WhenLockIsRevokedWithoutValidReason() {
+    void returns400WhenRevocationReasonIsMissingOrTooLong() {
         for (String query : List.of("", "?reason=", "?reason=%20", "?reason=" + "x".repeat(201))) {
             JsonNode problem = ask("DELETE", "/locks/1" + query, 400);
             assertThat(problem.get("parameter").asString()).isEqualTo("reason");

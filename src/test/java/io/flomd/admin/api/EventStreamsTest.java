@@ -114,7 +114,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void streamsWithoutSubscriberDoNotCountTowardsStreamLimit() {
+    void streamsThatNobodyReadsDoNotCountTowardsStreamLimit() {
         for (int i = 0; i < 3; i++) {
             open(null, null);
         }

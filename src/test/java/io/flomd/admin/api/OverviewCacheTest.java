@@ -119,7 +119,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void rescansWholeTableWhenListOfChangesIsUnavailable() {
+    void rescansWholeTableWhenItIsUnknownWhichResourcesChanged() {
         areChangesKnown = false;
         overview.get();
         overview.get();

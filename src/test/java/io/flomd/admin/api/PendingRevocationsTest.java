@@ -28,7 +28,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void deliversEachResultToTheCorrectOperator() {
+    void eachOperatorGetsTheResultOfTheirOwnRevocation() {
         CompletableFuture<List<LockEffect>> alice = revocations.expect(SESSION, 3, "stuck (alice)");
         CompletableFuture<List<LockEffect>> bob = revocations.expect(SESSION, 3, "stuck (bob)");
         revokeLock("stuck (bob)", DONE);
@@ -48,7 +48,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void identicalRevocationsGetTheirResultsInOrder() {
+    void matchesResultsToIdenticalRevocationsInOrderOfSubmission() {
         CompletableFuture<List<LockEffect>> first = revocations.expect(SESSION, "stuck (alice)");
         CompletableFuture<List<LockEffect>> second = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);
@@ -59,7 +59,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void retriedRevocationGetsResultAfterFirstAttemptIsAbandoned() {
+    void deliversRevocationResultToRetryInsteadOfAbandonedFirstAttempt() {
         revocations.forget(revocations.expect(SESSION, "stuck (alice)"));
         CompletableFuture<List<LockEffect>> next = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);

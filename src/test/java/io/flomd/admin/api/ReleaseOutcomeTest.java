@@ -100,7 +100,7 @@ class ReleaseOutcomeTest {
             r.g.b        | r.g.b; r.g.b&quantity=2; r.g.b&element=g; r.g.b&element=r | granted d, holders b, waiters c
             /a           | /a&resource=/b; /b; /a                    | granted c
             """)
-    void listsEveryAffectedClientInPreview(String resource, String requests, String expected) {
+    void previewOfRevocationListsEveryAffectedClient(String resource, String requests, String expected) {
         char name = 'a';
         for (String request : requests.split("; ", -1)) {
             ask(String.valueOf(name++), "resource=" + request);
@@ -109,7 +109,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void showsNumberOfBlockingHoldersAndLongestWaitTimeForPath() {
+    void contendedPathShowsHowManyHoldersBlockItAndItsLongestWait() {
         ask("a", "resource=/t/a&mode=PR");
         ask("b", "resource=/t/a/1&mode=PR");
         ask("c", "resource=/t/b");
@@ -122,7 +122,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void revocationPreviewShowsWaiterGettingLockDespiteMinimumHoldTime() {
+    void revocationPreviewIgnoresMinimumHoldTimeOfCurrentHolder() {
         api.askLease(ask("a", "resource=x&keep=1h"), "DELETE", "", "");
         ask("b", "resource=x");
         assertThat(outcome(tokenOf("x"))).isEqualTo("granted b");
@@ -143,7 +143,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatOlderServerRevokesAllLocksOfTheSameRequest() {
+    void predictsThatRevokingOneLockReleasesWholeRequestOnOlderServer() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");
@@ -170,7 +170,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevokingParentCancelsChildRequest() {
+    void predictsThatRevokingParentLockCancelsWaitingRequestForChildLock() {
         ask("a", "resource=/prod");
         ask("b", "resource=/archive");
         Parent parent = new Parent(Long.parseLong(tokenOf("/prod")), null, false);

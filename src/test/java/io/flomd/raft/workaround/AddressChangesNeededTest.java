@@ -21,7 +21,7 @@ class AddressChangesNeededTest {
     private Path directory;
 
     @Test
-    void ratisIgnoresConfigurationThatChangesOnlyAnAddress() throws Exception {
+    void unpatchedRatisIgnoresAddressChangeWhenMembersStayTheSame() throws Exception {
         RaftPeer before = member("n1");
         try (PlainRatis leader = new PlainRatis(directory, List.of(before), PlainRatis::campaign)) {
             await("a leader").until(leader.division.getInfo()::isLeaderReady);

@@ -11,7 +11,7 @@ class AppenderEventsTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES)
-    void remembersSignalSentWhileNoThreadIsWaiting() throws Exception {
+    void awaitReturnsImmediatelyWhenEventWasSignaledEarlier() throws Exception {
         Events events = new Events("test");
         events.signal();
         events.signal();

@@ -59,7 +59,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void ratisForgetsLatestConfigurationWhenLeaderResendsOlderLogEntry() throws Exception {
+    void unpatchedRatisForgetsLatestConfigurationWhenLeaderResendsOlderEntry() throws Exception {
         resultOf(follower.server.appendEntriesAsync(repetition()));
 
         assertThat(follower.division.getRaftLog().getNextIndex()).isEqualTo(3);
@@ -80,7 +80,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void ratisLosesNewConfigurationWhenTruncatingLog() throws Exception {
+    void unpatchedRatisLosesNewConfigurationWhenTruncatingLog() throws Exception {
         resultOf(follower.server.appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftLog().getTermIndex(1).getTerm()).isEqualTo(TERM + 1);
@@ -90,7 +90,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void adoptsConfigurationFromEntriesThatOverwriteFollowerLog() throws Exception {
+    void followerAdoptsNewMemberListWhenLeaderOverwritesItsLog() throws Exception {
         resultOf(patched().appendEntriesAsync(replacement()));
 
         assertThat(follower.division.getRaftConf().getCurrentPeers())
@@ -100,7 +100,7 @@ class FollowerConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {TERM - 1, TERM})
-    void ratisAdoptsConfigurationFromOutdatedSnapshot(long term) throws IOException {
+    void unpatchedRatisAdoptsConfigurationFromOutdatedSnapshot(long term) throws IOException {
         follower.server.installSnapshot(oldSnapshot(term));
 
         assertThat(configurationIndex())
@@ -110,7 +110,7 @@ class FollowerConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {TERM - 1, TERM})
-    void outdatedSnapshotDoesNotChangeConfiguration(long term) throws IOException {
+    void outdatedSnapshotDoesNotRollBackRaftMembership(long term) throws IOException {
         patched().installSnapshot(oldSnapshot(term));
 
         assertThat(configurationIndex()).isEqualTo(latest.getIndex());

@@ -144,7 +144,7 @@ class ImmediateCommitAppenderNeededTest {
     }
 
     @Test
-    void ratisLosesSignalIfNoThreadIsWaiting() throws InterruptedException {
+    void ratisLosesWakeUpSignalSentBeforeThreadStartsWaiting() throws InterruptedException {
         AwaitForSignal events = new AwaitForSignal("events");
         events.signal();
         assertThat(events.await(1, TimeUnit.MILLISECONDS))

@@ -73,7 +73,7 @@ class SequentialAppendsNeededTest {
      * written.
      */
     @Test
-    void ratisReportsUnwrittenEntryAsCommitted() throws Exception {
+    void unpatchedRatisReportsUnwrittenEntryAsCommitted() throws Exception {
         resultOf(send(follower.requestFrom(firstLeader, 1).addEntries(entry(1, 0))));
         follower.blockWrites();
         CompletableFuture<AppendEntriesReplyProto> blocked = send(

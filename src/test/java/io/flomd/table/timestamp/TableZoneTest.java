@@ -26,7 +26,7 @@ class TableZoneTest {
                     new Period(20_000, 3600, "WINTER")));
 
     @Test
-    void offsetChangesExactlyAtStartOfPeriod() {
+    void utcOffsetChangesExactlyWhenDaylightSavingTimeBegins() {
         assertThat(ZONE.at(10_000 * SECOND - 1).period().name()).isEqualTo("WINTER");
         assertThat(ZONE.at(10_000 * SECOND).period().name()).isEqualTo("SUMMER");
         assertThat(ZONE.localMicros(10_000 * SECOND)).isEqualTo(17_200 * SECOND);
@@ -46,7 +46,7 @@ class TableZoneTest {
     }
 
     @Test
-    void zonesAreEqualWhenIdAndPeriodsAreEqual() {
+    void timeZonesAreEqualWhenTheyHaveSameIdAndUtcOffsetHistory() {
         TableZone same = new TableZone("Test/Zone", ZONE.periods());
         assertThat(same).isEqualTo(ZONE).hasSameHashCodeAs(ZONE).hasToString("Test/Zone");
         assertThat(new TableZone("Other", ZONE.periods())).isNotEqualTo(ZONE);

@@ -38,7 +38,7 @@ class TimestampFormatTest {
                 "1783036805;Fri|Friday|Jul|July|Fri Jul  3 02:00:05 2026|20|03|07/03/26| 3|2026-07-03|26|2026|Jul|02|02|184| 2| 2|07|00"
                         + "|AM|am|02:00:05 AM|02:00|1783036805|05|02:00:05|5|26|27|5|26|07/03/26|02:00:05|26|2026|+0200|CEST"
             })
-    void printsEveryCodeAsTheCLibraryDoes(long epochSecond, String expected) {
+    void formatsEveryStrftimeSpecifierLikeTheCLibrary(long epochSecond, String expected) {
         StringBuilder format = new StringBuilder();
         for (char code : CODES.toCharArray()) {
             format.append(format.isEmpty() ? "%" : "|%").append(code);
@@ -148,7 +148,7 @@ class TimestampFormatTest {
 
     @ParameterizedTest
     @CsvSource({"%s, true", "%F%T%z, true", "%F%T, false", "%T%z, false", "%F%T%Z, false"})
-    void formatIsUnambiguousOnlyWithEpochSecondsOrDateAndUtcOffset(String format, boolean universal) {
+    void formatNeedsEpochSecondsOrFullDateTimeWithUtcOffsetToBeUnambiguous(String format, boolean universal) {
         assertThat(parse(format).isUniversal()).isEqualTo(universal);
     }
 
@@ -178,7 +178,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void timesThatFormatDifferentlyHaveDifferentFingerprints() {
+    void timesWithSameFingerprintAreFormattedIdentically() {
         Seeds.checkEach(500, random -> {
             StringBuilder text = new StringBuilder();
             for (int codes = 1 + random.nextInt(3); codes > 0; codes--) {
@@ -200,7 +200,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void instantsWithDifferentFingerprintsNeverFormatToSameText() {
+    void timestampTextsDifferWheneverTheirHashesDiffer() {
         String withoutZone = CODES.replace("z", "").replace("Z", "");
         Seeds.checkEach(500, random -> {
             StringBuilder text = new StringBuilder();

@@ -49,7 +49,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void servicesOnDifferentPortsUseSeparateFiles() throws IOException {
+    void servicesOnDifferentPortsUseSeparateTokenFiles() throws IOException {
         LocalOperatorToken one = new LocalOperatorToken(List.of(directory));
         LocalOperatorToken other = new LocalOperatorToken(List.of(directory));
         one.write(1);
@@ -60,7 +60,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void doesNotDeleteFileWrittenByLaterProcess() throws IOException {
+    void doesNotDeleteTokenFileThatAnotherProcessHasOverwritten() throws IOException {
         LocalOperatorToken before = new LocalOperatorToken(List.of(directory));
         LocalOperatorToken after = new LocalOperatorToken(List.of(directory));
         before.write(1);
@@ -70,7 +70,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void renewRecreatesTokenFileThatWasDeleted() throws IOException {
+    void renewingTokenRecreatesDeletedTokenFile() throws IOException {
         LocalOperatorToken token = new LocalOperatorToken(List.of(directory.resolve("new")));
         token.renew();
         assertThat(names(directory)).isEmpty();
@@ -113,7 +113,7 @@ class LocalOperatorTokenTest {
 
     /** Simulates a full disk with a child process whose file size limit is zero. */
     @Test
-    void deletesPartialFileWhenDiskIsFull() throws IOException {
+    void leavesNoPartialTokenFileWhenDiskIsFull() throws IOException {
         Process process = new ProcessBuilder(
                         "sh",
                         "-c",

@@ -30,7 +30,7 @@ class TokenGuessLimiterTest {
     }
 
     @Test
-    void throttlesWholeNetworkAfterSeveralWrongTokens() {
+    void throttlesSubnetAfterSeveralWrongTokensFromItsAddresses() {
         assertThat(guesses.recordFailure(one, "a")).isFalse();
         assertThat(pause(neighbour)).isZero();
         assertThat(guesses.recordFailure(neighbour, "b")).isFalse();

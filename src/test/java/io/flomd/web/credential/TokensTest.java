@@ -28,7 +28,7 @@ class TokensTest {
     private Path directory;
 
     @Test
-    void onlyExactTokenGrantsItsRole() {
+    void grantsRoleForCorrectTokenButNotForSimilarOnes() {
         Tokens tokens = new Tokens(List.of(
                 Tokens.Source.ofText(Role.OPERATOR, FIRST),
                 Tokens.Source.ofText(Role.READER, SECOND),
@@ -41,7 +41,7 @@ class TokensTest {
     }
 
     @Test
-    void grantsBothRolesWhenTwoRolesShareOneToken() {
+    void tokenConfiguredForClientAndReaderRolesGrantsBoth() {
         Tokens tokens = new Tokens(Stream.of(Role.CLIENT, Role.READER)
                 .map(role -> Tokens.Source.ofText(role, FIRST))
                 .toList());
@@ -79,7 +79,7 @@ class TokensTest {
     }
 
     @Test
-    void rereadsFileEvenIfModificationTimeIsUnchanged() throws Exception {
+    void rereadsTokenFileEvenIfModificationTimeIsUnchanged() throws Exception {
         Path file = directory.resolve("token");
         Tokens tokens = new Tokens(List.of(Tokens.Source.ofFile(Role.OPERATOR, file)));
         write(file, "", 1);
@@ -138,7 +138,7 @@ class TokensTest {
     }
 
     @Test
-    void grantsRoleOnlyWhenAuthorityNameMatchesExactly() {
+    void mapsOnlyExactSpringSecurityAuthorityNamesToRoles() {
         assertThat(Role.ofAuthority("SCOPE_flomd.operator")).isEqualTo(Role.OPERATOR);
         assertThat(Role.ofAuthority("SCOPE_flomd.client")).isEqualTo(Role.CLIENT);
         assertThat(Role.ofAuthority("flomd.reader")).isEqualTo(Role.READER);
