@@ -16,7 +16,7 @@ flom:
     # TCP port for lock clients; 0 selects a free port. Allowed: 0 to 65535
     unicast-port: 28015
     # Multicast group for discovery queries. An empty value disables discovery.
-    # Allowed: empty (no discovery), an address of 224.0.0.0 to 239.255.255.255, or of ff00::/8
+    # Allowed: empty (no discovery), or a multicast address (224.0.0.0/4 or ff00::/8)
     multicast-address: 239.255.0.1
     # UDP port for discovery queries; 0 selects a free port. Allowed: 0 to 65535
     multicast-port: 28015
@@ -30,7 +30,7 @@ flom:
   # so that it can share a file with its clients.
   network:
     # Interface on which the server joins the multicast group. By default, the server joins the group on all interfaces.
-    # Allowed: empty (all), or the name of an interface of at most 15 characters
+    # Allowed: empty (all), or an interface name of at most 15 characters
     network-interface: ""
     # Number of discovery queries that a client sends. Allowed: 1 to 2147483647
     discovery-attempts: 2
@@ -75,7 +75,7 @@ flom:
     # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
     # Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
-    # cluster keeps its current zone. Allowed: empty (the server's), or a time zone as Europe/Rome, UTC or +01:00
+    # cluster keeps its current zone. Allowed: empty (the server's time zone), or a time zone such as Europe/Rome, UTC or +01:00
     time-zone: ""
 
   # TLS for the TCP connections of lock clients (the [TLS] section of flom.conf). To enable it, set either the three
@@ -93,7 +93,7 @@ flom:
     # Whether a client's machine ID must match the common name in its certificate. Allowed: true or false
     check-peer-id: false
     # Spring SSL bundle to use instead of the three files.
-    # Allowed: empty (none), or the name of a bundle below spring.ssl.bundle
+    # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
     bundle: ""
     # Whether clients must present a certificate: "need" or "none". Allowed: need or none
     client-auth: need
@@ -105,7 +105,7 @@ flom:
   access:
     # Up to 100 rules, such as "deny what=shutdown|discover from=192.0.2.0/24". The first matching rule applies. A
     # request that matches no rule is allowed.
-    # Allowed: allow or deny, and conditions what=, from=, principal=, resource=, types= and modes=
+    # Allowed: allow or deny, followed by the conditions what=, from=, principal=, resource=, types= and modes=
     rules: ""
     # Whether the server only logs and counts denied requests instead of refusing them. Allowed: true or false
     dry-run: false
@@ -113,10 +113,10 @@ flom:
   # The Raft cluster; see cluster.md. If members is empty, the server runs standalone and keeps its locks in memory.
   cluster:
     # Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new cluster needs
-    # an odd number of nodes. Allowed: nodes as n1=host or n1=host:port, separated by commas
+    # an odd number of nodes. Allowed: nodes in the form n1=host or n1=host:port, separated by commas
     members: ""
     # Name of this node in the member list.
-    # Allowed: empty (no cluster), or letters, digits and - of at most 63 characters
+    # Allowed: empty (no cluster), or at most 63 letters, digits and hyphens
     node: ""
     # Directory for this node's Raft log and snapshots. It must be on a persistent disk.
     # Allowed: empty (none), or the path of a file
@@ -130,10 +130,10 @@ flom:
     # the member list gives for it. Allowed: empty, a host name or an IP address
     listen-address: ""
     # Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a secret or a
-    # bundle is required. Allowed: empty (none), or a text of at least 16 characters
+    # bundle is required. Allowed: empty (none), or at least 16 characters
     secret: ""
     # Spring SSL bundle that authenticates the nodes instead of a secret.
-    # Allowed: empty (none), or the name of a bundle below spring.ssl.bundle
+    # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
     bundle: ""
     # If a node sends no heartbeat for this long, the cluster releases the locks that its clients hold. The value must
     # be at least 10 times renew-interval and 4 times election-timeout. Allowed: 500ms to 10m
@@ -179,10 +179,10 @@ flom:
     # Maximum total size of all clients' unread responses, in bytes. When this limit is exceeded, the server disconnects
     # clients that use more than an equal share of it. Allowed: auto, or 1024 to 1099511627776
     max-pending-answer-bytes-total: auto
-    # File permissions of the Unix domain socket. Allowed: permissions of owner, group and others, as rwxrwx---
+    # File permissions of the Unix domain socket. Allowed: permissions for owner, group and others, such as rwxrwx---
     socket-permissions: rwx------
     # Networks from which the server accepts a shutdown message. The Unix domain socket is always allowed.
-    # Allowed: IP addresses and networks as 192.0.2.0/24, separated by commas
+    # Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
     shutdown-from: 127.0.0.0/8,::1
     # Time that lock holders get to finish during a shutdown. If the value is 0, the server does not wait after a
     # signal, but waits indefinitely after a shutdown message or an HTTP drain request. Allowed: 0s to 24h
@@ -247,23 +247,23 @@ flom:
 
   # Tokens and limits for the HTTP API and the console; see operating.md. Token files are reloaded when they change.
   admin:
-    # Bearer token that lets remote clients view locks. Allowed: empty (none), or 16 to 256 visible characters of ASCII
+    # Bearer token that lets remote clients view locks. Allowed: empty (none), or 16 to 256 visible ASCII characters
     reader-token: ""
     # File that contains the reader token. Allowed: empty (none), or the path of a file
     reader-token-file: ""
     # Bearer token that lets remote clients take locks over HTTP and view their own locks.
-    # Allowed: empty (none), or 16 to 256 visible characters of ASCII
+    # Allowed: empty (none), or 16 to 256 visible ASCII characters
     client-token: ""
     # File that contains the client token. Allowed: empty (none), or the path of a file
     client-token-file: ""
     # Bearer token that lets remote clients release any lock and close any session.
-    # Allowed: empty (none), or 16 to 256 visible characters of ASCII
+    # Allowed: empty (none), or 16 to 256 visible ASCII characters
     operator-token: ""
     # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
     # Directory in which the server stores a generated operator token at startup. The flom command finds the token only
     # if this setting is auto. The server then uses /run/flomd if that directory exists, and otherwise flomd-USER in the
-    # temporary directory. Allowed: auto, empty (no such token), or the path of a folder
+    # temporary directory. Allowed: auto, empty (no local token), or the path of a directory
     token-directory: auto
     # Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false if a local proxy
     # forwards remote requests. Allowed: true or false
@@ -280,7 +280,7 @@ flom:
     # Allowed: empty (none), or at most 40 characters
     environment-name: ""
     # Color of the environment label. In YAML, quote a value that starts with #.
-    # Allowed: empty (none), or a colour: #b3261e (six digits), red, orange, green, blue, purple, gray
+    # Allowed: empty (none), or a color: #b3261e (six digits), red, orange, green, blue, purple, gray
     environment-color: ""
 
   # Optional metrics.

@@ -387,7 +387,7 @@ def a_pool_hands_out_its_elements(stage: Stage) -> None:
 def a_wrong_parameter_is_refused_with_the_detail_of_the_server(stage: Stage) -> None:
     driver = stage.driver()
     driver.request(stage.name, priority=10)
-    driver.expect("error", type="RefusedError", detail="priority = 10 is not possible. Allowed: 0 to 9")
+    driver.expect("error", type="RefusedError", detail="priority = 10 is invalid; expected 0 to 9")
     driver.request("")
     driver.expect("error", type="RefusedError")
 
@@ -407,7 +407,7 @@ def a_wrong_token_is_refused_and_not_shown(stage: Stage) -> None:
 @scenario()
 def an_unknown_host_name_is_refused_with_the_setting_to_change(stage: Stage) -> None:
     proxy = stage.new_proxy()
-    proxy.always = lambda _: (421, b"Host = locks.example.com: not answered.")
+    proxy.always = lambda _: (421, b"Host = locks.example.com: unknown host name.")
     driver = stage.driver(url=proxy.url)
     driver.request(stage.name)
     assert "flom.http.allowed-hosts" in driver.expect("error", type="RefusedError")["message"]

@@ -77,9 +77,9 @@ final class Options {
                     Action.IMMEDIATE_EXIT)
             .text(
                     Argument.CASE_AND_STATUS,
-                    "Set the exit status of a case: busy, no-server, lost, replaced, held, kept or free."));
+                    "Set the exit status for an outcome: busy, no-server, lost, replaced, held, kept or free."));
     static final Option.YesNo PROGRESS = add(own(OptionGroup.WAIT, "progress")
-            .yesNo("Print the holder while waiting. This is the default on a terminal or if the CI variable is set."));
+            .yesNo("While waiting, print who holds the lock. This is the default on a terminal or if the CI variable is set."));
     static final Option.Int PRIORITY = add(own(OptionGroup.WAIT, "priority")
             .byDefault("0")
             .integer(Argument.N, "0 to 9. Higher priorities are granted first."));
@@ -104,7 +104,7 @@ final class Options {
     static final Option.Choice<KillMode> KILL_MODE = add(own(OptionGroup.COMMAND, "kill-mode")
             .key(FlomConfKey.KILL_MODE)
             .byDefault("all")
-            .choice(KillMode.values(), "Whether to signal all processes (all) or the command first (mixed)."));
+            .choice(KillMode.values(), "Signal the command and its descendants together (all), or the command first (mixed)."));
     static final Option.Int KILL_AFTER = add(own(OptionGroup.COMMAND, "kill-after")
             .key(FlomConfKey.KILL_AFTER)
             .byDefault("5s")
@@ -189,7 +189,7 @@ final class Options {
                     .byDefault("5s")
                     .integer(
                             Argument.TIME,
-                            "The idle timeout of a temporary server. 0 starts no server, and a negative value disables the timeout."));
+                            "The idle timeout of a temporary server. With 0, no server is started. A negative value disables the timeout."));
     static final Option.Int RECONNECT_TIMEOUT = add(own(OptionGroup.SERVER, "reconnect-timeout")
             .key(FlomConfKey.RECONNECT_TIMEOUT)
             .byDefault("2m")
@@ -234,7 +234,7 @@ final class Options {
             .integer(Argument.TIME, "How often to check the server; 0 disables the check."));
     static final Option.Text TLS_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-certificate")
             .key(FlomConfKey.TLS_CERTIFICATE)
-            .text(Argument.FILE, "The client certificate (PEM). TLS requires all three files."));
+            .text(Argument.FILE, "The client certificate (PEM). TLS also requires the private key and the CA certificate."));
     static final Option.Text TLS_PRIVATE_KEY = add(ofFlom(OptionGroup.NETWORK, "tls-private-key")
             .key(FlomConfKey.TLS_PRIVATE_KEY)
             .text(Argument.FILE, "The client's private key (PEM)."));
@@ -244,7 +244,7 @@ final class Options {
     static final Option.YesNo TLS_CHECK_PEER_ID = add(ofFlom(OptionGroup.NETWORK, "tls-check-peer-id")
             .key(FlomConfKey.TLS_CHECK_PEER_ID)
             .byDefault("no")
-            .yesNo("Require the common name of the server's certificate to match its machine ID."));
+            .yesNo("Check that the certificate's common name matches the server's machine ID."));
 
     static final Option.Text CONFIG_FILE = add(ofFlom(OptionGroup.GENERAL, "config-file")
             .letter('c')
@@ -252,7 +252,7 @@ final class Options {
     static final Option.Flag VERBOSE = add(ofFlom(OptionGroup.GENERAL, "verbose")
             .letter('V')
             .key(FlomConfKey.VERBOSE)
-            .flag("Print the configuration, discovery and the locked element."));
+            .flag("Print the configuration, the discovery results and the locked element."));
     static final Option.Text COMMAND_TRACE_FILE = add(ofFlom(OptionGroup.GENERAL, "command-trace-file")
             .letter('T')
             .key(FlomConfKey.COMMAND_TRACE_FILE)

@@ -26,21 +26,17 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param bootstrap Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false
  *     once the cluster is running.
  * @param port Port for traffic between nodes, unless the member list specifies one.
- * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on
- *     the address that the member list gives for it.
- * @param secret Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a
- *     secret or a bundle is required.
- * @param bundle Spring SSL bundle that authenticates the nodes instead of a secret.
- * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks that its clients hold.
- *     The value must be at least 10 times renew-interval and 4 times election-timeout.
+ * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on its own address from the member list.
+ * @param secret Shared secret of at least 16 characters that authenticates the nodes. A secret or an SSL bundle is required unless all nodes use loopback addresses.
+ * @param bundle Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
+ * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks held by that node's clients.
+ *     The value must be at least 10 times the renew-interval and at least 4 times the election-timeout.
  * @param renewInterval Interval between a node's heartbeats.
  * @param electionTimeout If the followers receive no message from the leader for this long, they start an election.
  * @param maxClockDifference A node cannot be the leader if its clock differs from the median of all members' clocks by
  *     more than this value.
- * @param maxLevel Highest table level that this node allows; auto means the newest that it supports. Set a lower level
- *     to be able to roll back an upgrade.
- * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
- *     its table differs from the majority's.
+ * @param maxLevel Highest table level (feature set) that this node allows; auto means the highest level that its release supports. To keep a rollback possible, set this to the current level before you upgrade.
+ * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs from the table on the majority of nodes.
  * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older
  *     entries. The value is capped at 1/16 of the heap.
  */

@@ -59,8 +59,7 @@ public final class FlomProperties {
      * @param discoveryTtl IP time to live of a client's discovery queries.
      * @param tcpKeepaliveTime Seconds that a connection can be idle before the first keepalive probe.
      * @param tcpKeepaliveIntvl Seconds between keepalive probes.
-     * @param tcpKeepaliveProbes Number of unanswered probes after which the server closes a connection and releases its
-     *     locks.
+     * @param tcpKeepaliveProbes Number of unanswered probes after which the server closes a connection and releases that client's locks.
      */
     @ConfigurationProperties("flom.network")
     public record Network(
@@ -114,7 +113,7 @@ public final class FlomProperties {
      *
      * @param rules Up to 100 rules, such as "deny what=shutdown|discover from=192.0.2.0/24". The first matching rule
      *     applies. A request that matches no rule is allowed.
-     * @param dryRun Whether the server only logs and counts denied requests instead of refusing them.
+     * @param dryRun If true, requests that a rule would deny are logged and counted, but still allowed.
      */
     @ConfigurationProperties("flom.access")
     public record Access(
@@ -147,7 +146,7 @@ public final class FlomProperties {
      *     that has been idle longest.
      * @param idleTimeout Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be
      *     shorter.
-     * @param stopTimeout Time that HTTP requests get to complete in the last step of a shutdown.
+     * @param stopTimeout How long the server waits for running HTTP requests at the end of a shutdown.
      */
     @ConfigurationProperties("flom.http")
     public record Http(
@@ -200,8 +199,7 @@ public final class FlomProperties {
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
      * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
-     *     command finds the token only if this setting is auto. The server then uses /run/flomd if that directory
-     *     exists, and otherwise flomd-USER in the temporary directory.
+     *     command finds the token only if this setting is auto. With auto, the server uses /run/flomd if it exists. Otherwise, the server uses flomd-USER in the temporary directory.
      * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
      * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further
@@ -257,8 +255,7 @@ public final class FlomProperties {
     /**
      * Optional metrics.
      *
-     * @param resources Resources that get their own holder and waiter gauges. Each name adds time series, so keep the
-     *     list short.
+     * @param resources Resources that get their own holder and waiter gauges. Each name creates additional time series, so keep the list short.
      */
     @ConfigurationProperties("flom.metrics")
     public record Metrics(

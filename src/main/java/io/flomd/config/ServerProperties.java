@@ -18,21 +18,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxHandshakesPerSource Maximum number of connections from one source that have not yet sent a complete
  *     message; 0 means no limit.
  * @param maxRequestsPerSourcePerSecond Maximum number of messages per second from one source; 0 means no limit. Further
- *     messages are delayed. Taking a lock and releasing it count as two messages.
+ *     messages are delayed. Taking a lock counts as one message, and releasing it counts as another.
  * @param firstMessageTimeout Time within which a new connection must send its first complete message.
  * @param maxPendingAnswerBytes Maximum size of one client's unread responses, in bytes. A client that exceeds this
  *     limit is disconnected.
- * @param maxUnansweredRequests Number of unanswered requests at which the server pauses reading from a connection.
+ * @param maxUnansweredRequests The server pauses reading from a connection while this many of its requests are unanswered.
  * @param maxPendingAnswerBytesTotal Maximum total size of all clients' unread responses, in bytes. When this limit is
- *     exceeded, the server disconnects clients that use more than an equal share of it.
+ *     exceeded, the server disconnects clients that use more than their equal share.
  * @param socketPermissions File permissions of the Unix domain socket.
- * @param shutdownFrom Networks from which the server accepts a shutdown message. The Unix domain socket is always
- *     allowed.
- * @param drainTimeout Time that lock holders get to finish during a shutdown. If the value is 0, the server does not
- *     wait after a signal, but waits indefinitely after a shutdown message or an HTTP drain request.
+ * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix domain socket are always accepted.
+ * @param drainTimeout How long the server waits for lock holders to finish during a shutdown. If the value is 0, a signal stops the server immediately, whereas a shutdown message or an HTTP drain request makes it wait indefinitely for holders.
  * @param eventLoops Number of threads that serve connections; auto means half the number of processors.
- * @param transport Linux I/O interface: epoll or io_uring. io_uring is faster with many busy clients, but most
- *     containers block it, in which case the server fails to start.
+ * @param transport Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most containers block io_uring, and the server then fails to start.
  * @param nodeId Number that this node includes in every session ID.
  */
 @ConfigurationProperties("flom.server")

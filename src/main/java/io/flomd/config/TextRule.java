@@ -19,11 +19,11 @@ enum TextRule {
     HOST("a host name or an IP address", TextRule::isHost),
     HOST_OR_EMPTY("empty, a host name or an IP address", text -> text.isEmpty() || isHost(text)),
     MULTICAST_GROUP(
-            "empty (no discovery), an address of 224.0.0.0 to 239.255.255.255, or of ff00::/8",
+            "empty (no discovery), or a multicast address (224.0.0.0/4 or ff00::/8)",
             text -> text.isEmpty() || IpNetwork.isMulticastAddress(text)),
-    IP_NETWORK("IP addresses and networks as 192.0.2.0/24, separated by commas", IpNetwork::isNetwork),
+    IP_NETWORK("IP addresses and networks such as 192.0.2.0/24, separated by commas", IpNetwork::isNetwork),
     INTERFACE(
-            "empty (all), or the name of an interface of at most 15 characters",
+            "empty (all), or an interface name of at most 15 characters",
             text -> !text.contains(" ") && text.length() <= 15),
     /** The path must fit into the address of a Unix domain socket on Linux. */
     SOCKET_PATH(
@@ -31,8 +31,8 @@ enum TextRule {
             text -> text.getBytes(StandardCharsets.UTF_8).length <= 107 && isPath(text)),
     FILE("empty (none), or the path of a file", TextRule::isPath),
     /** See {@link io.flomd.web.credential.LocalOperatorToken}. */
-    TOKEN_FOLDER("auto, empty (no such token), or the path of a folder", TextRule::isPath),
-    BUNDLE("empty (none), or the name of a bundle below spring.ssl.bundle", text -> text.equals(text.strip())),
+    TOKEN_FOLDER("auto, empty (no local token), or the path of a directory", TextRule::isPath),
+    BUNDLE("empty (none), or the name of a bundle under spring.ssl.bundle", text -> text.equals(text.strip())),
     CLIENT_AUTH("need or none", text -> text.equals("need") || text.equals("none")),
     TRANSPORT("epoll or io_uring", text -> text.equals("epoll") || text.equals("io_uring")),
     DEADLOCKS("end, report or ignore", text -> text.matches("end|report|ignore")),
@@ -40,32 +40,32 @@ enum TextRule {
      * Accepts any text here. {@link FlomProperties.Access#read} checks the rules, so that it can report the index of an
      * invalid one.
      */
-    ACCESS_RULE("allow or deny, and conditions what=, from=, principal=, resource=, types= and modes=", text -> true),
+    ACCESS_RULE("allow or deny, followed by the conditions what=, from=, principal=, resource=, types= and modes=", text -> true),
     /** Node names are restricted because they become part of file names. */
     NODE(
-            "empty (no cluster), or letters, digits and - of at most 63 characters",
+            "empty (no cluster), or at most 63 letters, digits and hyphens",
             text -> text.isEmpty() || text.matches("[A-Za-z0-9]([A-Za-z0-9-]{0,62})")),
-    MEMBER("nodes as n1=host or n1=host:port, separated by commas", TextRule::isMember),
+    MEMBER("nodes in the form n1=host or n1=host:port, separated by commas", TextRule::isMember),
     /**
      * Accepts any text here. {@link ClusterProperties#check} checks the secret without revealing it in the error
      * message.
      */
-    SECRET("empty (none), or a text of at least 16 characters", text -> true),
-    PERMISSIONS("permissions of owner, group and others, as rwxrwx---", text -> text.matches("([r-][w-][x-]){3}")),
+    SECRET("empty (none), or at least 16 characters", text -> true),
+    PERMISSIONS("permissions for owner, group and others, such as rwxrwx---", text -> text.matches("([r-][w-][x-]){3}")),
     TOKEN(
-            "empty (none), or 16 to 256 visible characters of ASCII",
+            "empty (none), or 16 to 256 visible ASCII characters",
             text -> text.isEmpty() || Tokens.Source.TOKEN.matcher(text).matches()),
     ENVIRONMENT(
             "empty (none), or at most " + Environment.MAX_NAME + " characters",
             text -> text.codePointCount(0, text.length()) <= Environment.MAX_NAME),
     COLOR(
-            "empty (none), or a colour: " + Environment.allowedColors(),
+            "empty (none), or a color: " + Environment.allowedColors(),
             text -> text.isEmpty() || Environment.isColor(text)),
     RESOURCE(
             "resource names, separated by commas",
             text -> ResourceName.ofBytes(text.getBytes(StandardCharsets.UTF_8)) != null),
     TIME_ZONE(
-            "empty (the server's), or a time zone as Europe/Rome, UTC or +01:00",
+            "empty (the server's time zone), or a time zone such as Europe/Rome, UTC or +01:00",
             text -> text.isEmpty() || isZone(text));
 
     private static final Pattern PORT = Pattern.compile("(?<=[^:]):(\\d{1,5})$");

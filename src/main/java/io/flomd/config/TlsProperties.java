@@ -17,9 +17,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param privateKey PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1 format.
  * @param caCertificate PEM file with the certificate authorities trusted to sign client certificates.
  * @param checkPeerId Whether a client's machine ID must match the common name in its certificate.
- * @param bundle Spring SSL bundle to use instead of the three files.
+ * @param bundle Spring SSL bundle to use instead of the three PEM files.
  * @param clientAuth Whether clients must present a certificate: "need" or "none".
- * @param reloadInterval Interval at which the server checks the three files for changes. Changes apply to new
+ * @param reloadInterval Interval at which the server checks the three PEM files for changes. Changes apply to new
  *     connections.
  */
 @ConfigurationProperties("flom.tls")

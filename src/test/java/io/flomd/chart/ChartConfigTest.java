@@ -61,7 +61,7 @@ class ChartConfigTest {
                     .getPort();
             exchange("127.0.0.6", locks, MessageWriter.encode(new FlomMessage.Shutdown(null, true)));
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> output.toString().contains("ignored, it has no permission"));
+                    .until(() -> output.toString().contains("ignored, permission denied"));
             assertThat(context.getBean(ServerProperties.class).shutdownFrom()).containsExactly("127.0.0.1", "::1");
         }
     }
@@ -129,6 +129,6 @@ class ChartConfigTest {
     void serverFailsToStartWithInvalidConfigValue(CapturedOutput output) {
         RenderedChart chart = Chart.renderValues("config: {flom: {locking: {time-zone: Europe/Rom}}}");
         assertThatThrownBy(() -> ChartService.start(chart, directory)).isNotNull();
-        assertThat(output).contains("flom.locking.time-zone = Europe/Rom: not allowed");
+        assertThat(output).contains("flom.locking.time-zone = Europe/Rom: invalid value");
     }
 }

@@ -75,7 +75,7 @@ class CommandTraceTest {
                 .isEqualTo(new CommandRun(
                         99,
                         "",
-                        "flom: resource '_RESOURCE': no server answered to queries at group 239.255.77.2:31199\n"
+                        "flom: resource '_RESOURCE': no server answered discovery queries at group 239.255.77.2:31199\n"
                                 + MESSAGE));
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThanOrEqualTo(Duration.ofMillis(400));
     }

@@ -93,8 +93,8 @@ class HostTokenTest {
         assertThat(answer.statusCode()).isEqualTo(401);
         assertThat(answer.body())
                 .contains(
-                        "this needs a token of the role reader: flom --console, run on the host of the service or in its"
-                                + " container, prints a link to the console with one");
+                        "this request requires a token with the reader role: send the value of flom.admin.reader-token"
+                                + " as 'Authorization: Bearer TOKEN', or, to use the console, run flom --console");
     }
 
     private String roleOf(String token) throws IOException, InterruptedException {

@@ -148,7 +148,7 @@ class LeaseOptionsTest {
             assertThat(run.out()).isEmpty();
             assertThat(run.err())
                     .contains("server 127.0.0.1:" + original.port()
-                            + " has no leases: it is an earlier release of flomd, or the original FLoM\n");
+                            + " does not support leases: it is an earlier release of flomd, or the original FLoM\n");
         }
         assertThat(ran).doesNotExist();
     }

@@ -131,7 +131,7 @@ class LeasedCommandTest {
                 .isEqualTo(new CommandRun(
                         4,
                         "",
-                        "flom: the lock on resource '/import' is lost: it was held for the 200 ms that it was asked for; the"
+                        "flom: the lock on resource '/import' is lost: its hold time of 200 ms has expired; the"
                                 + " command continues without it\n"));
     }
 

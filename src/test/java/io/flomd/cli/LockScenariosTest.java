@@ -351,7 +351,7 @@ class LockScenariosTest {
     void rejectsForcedTakeoverCombinedWithOptionNotToCreateResource() {
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
                         .err())
-                .endsWith("a take-over creates the resource if it does not exist\n");
+                .endsWith("a takeover always creates the resource if it does not exist\n");
     }
 
     @Test
@@ -475,7 +475,7 @@ class LockScenariosTest {
         assertThat(usual.get(60, TimeUnit.SECONDS).exitStatus()).isZero();
         assertThat(order).hasContent("hotfix\nusual\n");
         assertThat(flom("-r", "/hot", "--priority=10", "--", "true").err())
-                .isEqualTo("flom: priority 10 is not 0 to 9\n");
+                .isEqualTo("flom: priority 10 is not between 0 and 9\n");
     }
 
     @Test

@@ -62,20 +62,20 @@ class RequestFailuresTest {
     void namesShutdownAsPossibleCauseWhenServerDropsRequest() {
         assertThat(causeFrom(new ScriptedServer.Close()))
                 .isEqualTo(
-                        "resource '/backup': server HOST:PORT closed the connection without an answer: it is shutting"
-                                + " down, not ready, wants TLS, or has too many clients");
+                        "resource '/backup': server HOST:PORT closed the connection without a response: it is shutting"
+                                + " down, is not ready, requires TLS, or has too many clients");
         assertThat(causeFrom(first(1), new ScriptedServer.Close()))
-                .isEqualTo("resource '/backup': server HOST:PORT closed the connection, and no server took the request"
+                .isEqualTo("resource '/backup': server HOST:PORT closed the connection, and no server accepted the request"
                         + " again within 100 ms");
         assertThat(causeFrom(first(1), later(32, 4), new ScriptedServer.Close()))
                 .isEqualTo("resource '/backup': server HOST:PORT is shutting down and accepts no more requests, and no"
-                        + " server took the request again within 100 ms");
+                        + " server accepted the request again within 100 ms");
         assertThat(causeFrom(first(1), later(32, 4)))
                 .isEqualTo(
                         "resource '/backup': an operator has removed the request from the queue of server HOST:PORT");
         assertThat(causeFrom(first(4)))
                 .isEqualTo(
-                        "resource '/backup': server HOST:PORT accepts no waiting requests: it is shutting down, or has reached a"
+                        "resource '/backup': server HOST:PORT cannot queue the request: it is shutting down, or has reached a"
                                 + " limit");
     }
 
@@ -85,7 +85,7 @@ class RequestFailuresTest {
         try (TestServer server = new TestServer(TestServer.settings("127.0.0.1"), rules)) {
             int port = server.address().getPort();
             String refused = "': refused by server 127.0.0.1:" + port
-                    + ": its access rules do not let this client have the lock";
+                    + ": its access rules deny this client the lock";
             assertThat(causeAt(port, "-r", "secret", "--", "true")).isEqualTo("resource 'secret" + refused);
             assertThat(causeAt(port, "-r", "/prod/db", "--", "true"))
                     .isEqualTo("resource '/prod/db" + refused + ", or the path has too many levels");
@@ -98,10 +98,10 @@ class RequestFailuresTest {
             int port = server.address().getPort();
             assertThat(causeAt(port, "-r", "_t_%Y%d[1]", "--", "true"))
                     .isEqualTo(
-                            "resource '_t_%Y%d[1]': refused by server 127.0.0.1:" + port + ": its format must change at"
-                                    + " least each hour, and so have one of %H %I %M %R %S %T %X %c %r %s #f");
+                            "resource '_t_%Y%d[1]': refused by server 127.0.0.1:" + port + ": the timestamp must change at"
+                                    + " least once an hour, so its format must contain one of %H %I %M %R %S %T %X %c %r %s #f");
             assertThat(causeAt(port, "-r", "n[2]", "-q", "3", "--", "true"))
-                    .isEqualTo("resource 'n[2]': it has 2 units, and 3 are asked for");
+                    .isEqualTo("resource 'n[2]': it has 2 units, but 3 were requested");
             assertThat(causeAt(port, "-r", "/none", "-e", "no", "-o", "0", "--", "true"))
                     .isEqualTo("resource '/none': it does not exist at server 127.0.0.1:" + port
                             + ", and the request neither creates it nor waits for it");
@@ -128,7 +128,7 @@ class RequestFailuresTest {
             assertThat(causeAt(port, "-r", "/nightly.sh", "-o", "20", "--", "true"))
                     .startsWith("resource '/nightly.sh': still locked at server 127.0.0.1:" + port + " after 20 ms; "
                             + user + "@")
-                    .endsWith(" " + process + " had it when the wait began");
+                    .endsWith(" " + process + " held it when the wait began");
         }
     }
 

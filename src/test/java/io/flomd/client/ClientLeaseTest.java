@@ -540,7 +540,7 @@ class ClientLeaseTest {
             assertThat(isFree(other)).isFalse();
             assertThatThrownBy(lock::release)
                     .isInstanceOf(FlomException.class)
-                    .hasMessageContaining("is not allowed, allowed is 0 to 604800000 ms");
+                    .hasMessageContaining("is not allowed; expected 0 to 604800000 ms");
             await().atMost(LIMIT).until(() -> isFree(other));
             assertThat(losses).isEmpty();
         }
@@ -566,7 +566,7 @@ class ClientLeaseTest {
                 client.acquire(REQUEST.waitingAtMost(limit)).release();
                 assertThatThrownBy(() -> client.acquire(REQUEST.holdFor(limit)))
                         .isInstanceOf(FlomException.class)
-                        .hasMessageContaining("allowed is 0 to 604800000 ms");
+                        .hasMessageContaining("expected 0 to 604800000 ms");
             }
         }
     }

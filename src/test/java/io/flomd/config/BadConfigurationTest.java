@@ -75,7 +75,7 @@ class BadConfigurationTest {
                     flom.server.max-unanswered-requests | 1000001    | 1 to 1000000
                     flom.server.max-pending-answer-bytes-total | 1023 | auto, or 1024 to 1099511627776
                     flom.server.max-pending-answer-bytes-total | 1099511627777 | auto, or 1024 to 1099511627776
-                    flom.server.shutdown-from          | 127.0.0.0/33 | networks as 192.0.2.0/24
+                    flom.server.shutdown-from          | 127.0.0.0/33 | networks such as 192.0.2.0/24
                     flom.server.socket-permissions     | 0700         | as rwxrwx---
                     flom.server.event-loops            | 0            | auto, or 1 to 1024
                     flom.server.event-loops            | 1025         | auto, or 1 to 1024

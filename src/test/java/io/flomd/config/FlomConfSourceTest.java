@@ -260,7 +260,7 @@ class FlomConfSourceTest {
                     [Daemon]:UnicastPort=abc        | line 2: [Daemon]/UnicastPort is 'abc', but must be
                     [Daemon]:UnicastPort=70000      | flom.daemon.unicast-port = 70000: invalid value ([Daemon]/UnicastPort on line 2 of
                     [Network]:TcpKeepaliveTime=0    | flom.network.tcp-keepalive-time = 0: invalid value ([Network]/TcpKeepaliveTime on line 2
-                    UnicastPort=1                   | line 1: 'UnicastPort=1' stands before the first section
+                    UnicastPort=1                   | line 1: 'UnicastPort=1' appears before the first section
                     """)
     void invalidFileFailsStartup(String lines, String message, CapturedOutput output) throws IOException {
         String conf = file("flom.conf", lines.replace(':', '\n') + "\n");

@@ -95,7 +95,7 @@ class LeaseRulesTest extends ServerUnderTest {
         assertThat(peer.say(lock(2, "a352", Peer.EX))).isEqualTo(ENQUEUED + " waiting 2");
         assertThat(peer.say(lock(3, "a352", Peer.EX + " limit=1"))).isIn(ENQUEUED + " waiting 3", BUSY + " refused 3");
         assertThat(peer.next()).isEqualTo(BUSY_LATER + " refused 3");
-        assertThat(peer.lastLeaseReply().reason()).isEqualTo("it has waited for as long as it might");
+        assertThat(peer.lastLeaseReply().reason()).isEqualTo("the wait timed out");
         holder.client.unlock("a352");
         assertThat(peer.next()).isEqualTo(GRANTED_LATER + " held 2");
         assertThat(peer.last().token()).isPositive();
@@ -141,7 +141,7 @@ class LeaseRulesTest extends ServerUnderTest {
         assertThat(peer.lastLeaseReply().reason()).isEqualTo("make room");
         assertThat(peer.say(Peer.lease(secret("b355"), "ttl=1000"))).isEqualTo(OK + " opened");
         assertThat(peer.next()).isEqualTo(CANNOT_LOCK_LATER + " lease-over");
-        assertThat(peer.lastLeaseReply().reason()).isEqualTo("nobody has renewed it in time");
+        assertThat(peer.lastLeaseReply().reason()).isEqualTo("it was not renewed in time");
         assertThat(peer.say(lock(2, "a355", Peer.EX))).isEqualTo(CANNOT_LOCK + " lease-over 2");
     }
 
@@ -184,7 +184,7 @@ class LeaseRulesTest extends ServerUnderTest {
         assertThat(peer.say(Peer.lease(secret("a358"), "ttl=999"))).isEqualTo(INVALID_OPTION + " bad-value");
         assertThat(peer.lastLeaseReply().reason())
                 .isEqualTo(
-                        "ttl=999 is not allowed, allowed is 0, and 1000 to 86400000 ms (flom.lease.min-ttl, max-ttl)");
+                        "ttl=999 is not allowed; expected 0, or 1000 to 86400000 ms (flom.lease.min-ttl, max-ttl)");
         assertThat(peer.say(Peer.lease(secret("a358"), TTL))).isEqualTo(OK + " opened");
         assertThat(peer.say(lock(1, "a358", "mode=5 wait=1 create=0"))).isEqualTo(INVALID_OPTION + " bad-value 1");
         assertThat(peer.say(lock(1, "no-name", Peer.EX))).isEqualTo(INVALID_NAME + " refused 1");

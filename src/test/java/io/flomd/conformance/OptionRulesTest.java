@@ -61,7 +61,7 @@ class OptionRulesTest extends ServerUnderTest {
             assertThat(peer.ask("+c361", Peer.EX + " " + wrong)).as(wrong).isEqualTo(INVALID_NAME + " bad-value");
         }
         assertThat(send(peer, "+c361", "mode=5 priority=99999999999"))
-                .contains("reason=\"priority=99999999999 is not allowed, allowed is 0 to 9\"");
+                .contains("reason=\"priority=99999999999 is not allowed; expected 0 to 9\"");
         assertThat(peer.ask("+c361", "mode=6 priority=1")).isEqualTo(INVALID_NAME + " bad-value");
         assertThat(peer.ask("+c361", "mode=5 quantity=-1 priority=1")).isEqualTo(INVALID_NAME + " bad-value");
         assertThat(peer.ask("+c361", "mode=5 create=1 priority=1 group=" + "g".repeat(101)))

@@ -72,11 +72,11 @@ class TroubleshootingTest {
             "Locked element is",
             "Cannot run program",
             "an operator took it out of line",
-            "before asking for resource",
+            "interrupted before requesting resource",
             "no answer",
             "no resource can have this name",
             "with element",
-            "several locks are no java.util.concurrent.locks.Lock: use acquire",
+            "a java.util.concurrent.locks.Lock cannot represent several locks; use acquire",
             "the connection attempt was abandoned",
             "the wait cannot be interrupted");
 

@@ -58,7 +58,7 @@ class DebianPackagesIT {
         run(INSTALL + "/srv/flomd.deb /srv/flom.deb");
         assertThat(run("flom -r /backup -- echo locked")).isEqualTo("locked");
         assertThat(run("systemctl is-enabled flomd; systemctl show --property=StatusText flomd"))
-                .isEqualTo("enabled\nStatusText=serves locks on 127.0.0.1 port 28015");
+                .isEqualTo("enabled\nStatusText=serving locks on 127.0.0.1 port 28015");
         assertThat(run("ls /usr/share/flom /usr/share/flomd"))
                 .as("class archives")
                 .containsPattern("flom\\.(jsa|aot)")

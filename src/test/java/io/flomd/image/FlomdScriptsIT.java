@@ -147,7 +147,7 @@ class FlomdScriptsIT {
         List<String> where = List.of("SERVER_PORT=" + FreePorts.one(), "MAINPID=2147483646");
         try (RunningProcess ready = script(working, where, "flomd-ready", "600")) {
             assertThat(ready.awaitEnd(LIMIT)).isEqualTo(1);
-            ready.await("the reason", LIMIT, line -> line.contains("process 2147483646 has ended"));
+            ready.await("the reason", LIMIT, line -> line.contains("process 2147483646 has exited"));
         }
     }
 
@@ -156,7 +156,7 @@ class FlomdScriptsIT {
         Path jar = Files.copy(Path.of("target", "flomd.jar"), working.resolve("flomd.jar"));
         try (RunningProcess archive = script(working, List.of(), "flomd-archive", jar.toString())) {
             assertThat(archive.awaitEnd(LIMIT)).isEqualTo(1);
-            archive.await("the reason", LIMIT, line -> line.contains("take the jar apart first"));
+            archive.await("the reason", LIMIT, line -> line.contains("extract the jar first"));
         }
     }
 

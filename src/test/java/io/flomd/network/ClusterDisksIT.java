@@ -123,7 +123,7 @@ class ClusterDisksIT {
     /** Waits until the node exits with a fatal error, and checks that the other nodes still grant locks. */
     private void awaitItsEnd(String broken) {
         assertThat(nodes.awaitEnd(broken)).as(() -> nodes.log(broken)).isEqualTo(FATAL_ERROR_STATUS);
-        assertThat(nodes.log(broken)).contains("flomd is broken and ends with exit code 70");
+        assertThat(nodes.log(broken)).contains("fatal error, exiting with status 70");
         nodes.others(broken).forEach(this::awaitGrant);
     }
 

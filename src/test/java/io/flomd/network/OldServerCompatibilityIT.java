@@ -77,7 +77,7 @@ class OldServerCompatibilityIT {
             assertThat(program.awaitEnd(START_LIMIT)).isNotZero();
             assertThat(program.text())
                     .contains(recorded.lines().skip(1).limit(5).toList())
-                    .contains("is FLoM or an earlier release", "for a request under another lock");
+                    .contains("runs FLoM or an earlier release", "for a request under another lock");
         }
     }
 

@@ -80,7 +80,7 @@ class SampleProjectsIT {
         for (boolean isAheadOfTime : List.of(false, true)) {
             assertThat(runSample(classPath, "-Dspring.aot.enabled=" + isAheadOfTime, "example.AllLocks"))
                     .contains("method true\n", "ShedLock true\n", "registry true\n", "leader true\n", "health true\n")
-                    .contains("transaction true\n", "its locks exclude no other instance")
+                    .contains("transaction true\n", "its locks do not exclude other instances")
                     .contains(isAheadOfTime ? "Starting AOT-processed AllLocks" : "Starting AllLocks");
         }
         assertThat(runSample(classPath, "-Dflom.client.leader.role=", "example.Containers"))

@@ -46,15 +46,15 @@ record Result(Set<String> states, String text) {
 
     /** Converts the library's message about a refusal, which the command also prints, to a result. */
     static Result ofRefusal(String message) {
-        if (message.contains("has replaced it")) {
+        if (message.contains("replaced")) {
             return of(message, "refused REPLACED");
         } else if (message.contains("deadlock") || message.contains("this thread")) {
             return of(message, "refused DEADLOCK");
         } else if (message.matches("(?s).*(does not cover|does not hold|belongs to another task).*")) {
             return of(message, "refused NOT_COVERED");
-        } else if (message.contains("has waited for as long as it might")) {
+        } else if (message.contains("the wait timed out")) {
             return of(message, "refused TIMED_OUT");
-        } else if (message.matches("(?s).*refused by server \\S+ (the lock .* has ended|repair-|job-).*")) {
+        } else if (message.matches("(?s).*refused by server \\S+ (the lock .* has ended|its parent lock is no longer held|repair-|job-).*")) {
             // If an operator has revoked the parent lock, the message contains only the operator's reason.
             return of(message, "refused PARENT_ENDED");
         } else if (message.contains("has removed the request from the queue")) {
@@ -63,9 +63,9 @@ record Result(Set<String> states, String text) {
             return of(message, "refused WAITS_FOR_ITSELF");
         } else if (message.contains("it does not exist")) {
             return of(message, "refused NO_SUCH_RESOURCE");
-        } else if (message.matches("(?s).*(are asked for|has fewer than|times are used up).*")) {
+        } else if (message.matches("(?s).*(were requested|has fewer than|timestamps are used up).*")) {
             return of(message, "refused IMPOSSIBLE");
-        } else if (message.matches("(?s).*(shutting down|no server took the request|about to end).*")) {
+        } else if (message.matches("(?s).*(shutting down|no server accepted the request|about to end).*")) {
             return of(message, "refused RETIRED", CUT_OFF);
         }
         return of(message, message.contains("': locked") ? "refused BUSY" : "failed");
@@ -73,14 +73,14 @@ record Result(Set<String> states, String text) {
 
     /** Converts the library's message about a lost lock, which the command also prints, to a result. */
     static Result ofLoss(String message) {
-        if (message.contains("an operator took")) {
+        if (message.contains("an operator revoked")) {
             return of(message, "lost REVOKED", CUT_OFF);
-        } else if (message.contains("under which it runs has ended")) {
+        } else if (message.matches("(?s).*(under which it runs has ended|parent lock is no longer held).*")) {
             return of(message, "lost PARENT_ENDED");
-        } else if (message.contains("it was held for")) {
+        } else if (message.contains("its hold time of")) {
             return of(message, "lost EXPIRED");
         }
-        return of(message, message.contains("has ended the lease") ? CUT_OFF : "lost");
+        return of(message, message.contains("has terminated the lease") ? CUT_OFF : "lost");
     }
 
     boolean meets(Result expected) {

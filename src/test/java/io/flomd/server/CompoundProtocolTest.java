@@ -79,7 +79,7 @@ class CompoundProtocolTest {
             delimiter = '|',
             value = {
                 "YQ==,5,1,1,0,, YQ==,5,1,1,0,, | is named twice",
-                "YQ==,6,1,1,0,, | lock mode 6 is not one of 0 to 5",
+                "YQ==,6,1,1,0,, | lock mode 6 is not between 0 and 5",
                 "YQ==,5,-1,1,0,, | quantity -1 is negative",
                 "Pz8=,5,1,1,0,, | one of the resource names is invalid",
                 "YQ==,5,1,1,0,YQ==, | element applies only to sets",
