@@ -42,7 +42,8 @@ flom:
     tcp-keepalive-time: 60
     # Seconds between keepalive probes. Allowed: 1 to 32767
     tcp-keepalive-intvl: 10
-    # Number of unanswered probes after which the server closes a connection and releases its locks. Allowed: 1 to 127
+    # Number of unanswered probes after which the server closes a connection and releases that client's locks.
+    # Allowed: 1 to 127
     tcp-keepalive-probes: 6
 
   # Limits of the lock table. A request that exceeds a limit is refused with return code 4 (busy). Limits set to auto
@@ -60,7 +61,7 @@ flom:
     # Number of times that later requests are allowed to overtake a waiting request. Use 0 for strict FIFO order, or -1
     # for no limit. Allowed: -1 to 2147483647
     max-overtakes: 16
-    # Maximum number of values that a timestamp resource remembers to avoid granting one twice.
+    # Maximum number of past values that a timestamp resource stores in order to prevent duplicates.
     # Allowed: auto, or 1 to 2147483647
     max-timestamp-elements: auto
     # Maximum heap memory used by all resources, holders and waiters, in bytes. Allowed: auto, or 1024 to 1099511627776
@@ -75,7 +76,8 @@ flom:
     # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
     # Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
-    # cluster keeps its current zone. Allowed: empty (the server's time zone), or a time zone such as Europe/Rome, UTC or +01:00
+    # cluster keeps its current zone.
+    # Allowed: empty (the server's time zone), or a time zone such as Europe/Rome, UTC or +01:00
     time-zone: ""
 
   # TLS for the TCP connections of lock clients (the [TLS] section of flom.conf). To enable it, set either the three
@@ -92,12 +94,12 @@ flom:
     ca-certificate: ""
     # Whether a client's machine ID must match the common name in its certificate. Allowed: true or false
     check-peer-id: false
-    # Spring SSL bundle to use instead of the three files.
+    # Spring SSL bundle to use instead of the three PEM files.
     # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
     bundle: ""
     # Whether clients must present a certificate: "need" or "none". Allowed: need or none
     client-auth: need
-    # Interval at which the server checks the three files for changes. Changes apply to new connections.
+    # Interval at which the server checks the three PEM files for changes. Changes apply to new connections.
     # Allowed: 100ms to 1h
     reload-interval: 5s
 
@@ -107,7 +109,7 @@ flom:
     # request that matches no rule is allowed.
     # Allowed: allow or deny, followed by the conditions what=, from=, principal=, resource=, types= and modes=
     rules: ""
-    # Whether the server only logs and counts denied requests instead of refusing them. Allowed: true or false
+    # If true, requests that a rule would deny are logged and counted, but still allowed. Allowed: true or false
     dry-run: false
 
   # The Raft cluster; see cluster.md. If members is empty, the server runs standalone and keeps its locks in memory.
@@ -115,8 +117,7 @@ flom:
     # Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new cluster needs
     # an odd number of nodes. Allowed: nodes in the form n1=host or n1=host:port, separated by commas
     members: ""
-    # Name of this node in the member list.
-    # Allowed: empty (no cluster), or at most 63 letters, digits and hyphens
+    # Name of this node in the member list. Allowed: empty (no cluster), or at most 63 letters, digits and hyphens
     node: ""
     # Directory for this node's Raft log and snapshots. It must be on a persistent disk.
     # Allowed: empty (none), or the path of a file
@@ -126,17 +127,17 @@ flom:
     bootstrap: true
     # Port for traffic between nodes, unless the member list specifies one. Allowed: 1 to 65535
     port: 28016
-    # Address on which this node accepts connections from other nodes. By default, the node listens on the address that
-    # the member list gives for it. Allowed: empty, a host name or an IP address
+    # Address on which this node accepts connections from other nodes. By default, the node listens on its own address
+    # from the member list. Allowed: empty, a host name or an IP address
     listen-address: ""
-    # Shared secret of at least 16 characters that authenticates the nodes. Unless all nodes use loopback, a secret or a
-    # bundle is required. Allowed: empty (none), or at least 16 characters
+    # Shared secret of at least 16 characters that authenticates the nodes. A secret or an SSL bundle is required unless
+    # all nodes use loopback addresses. Allowed: empty (none), or at least 16 characters
     secret: ""
-    # Spring SSL bundle that authenticates the nodes instead of a secret.
+    # Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
     # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
     bundle: ""
-    # If a node sends no heartbeat for this long, the cluster releases the locks that its clients hold. The value must
-    # be at least 10 times renew-interval and 4 times election-timeout. Allowed: 500ms to 10m
+    # If a node sends no heartbeat for this long, the cluster releases the locks held by that node's clients. The value
+    # must be at least 10 times the renew-interval and at least 4 times the election-timeout. Allowed: 500ms to 10m
     node-lease: 5s
     # Interval between a node's heartbeats. Allowed: 10ms to 1m
     renew-interval: 500ms
@@ -145,11 +146,11 @@ flom:
     # A node cannot be the leader if its clock differs from the median of all members' clocks by more than this value.
     # Allowed: 1s to 7d
     max-clock-difference: 10s
-    # Highest table level that this node allows; auto means the newest that it supports. Set a lower level to be able to
-    # roll back an upgrade. Allowed: auto, or 2 to 1000000
+    # Highest table level (feature set) that this node allows; auto means the highest level that its release supports.
+    # To keep a rollback possible, set this to the current level before you upgrade. Allowed: auto, or 2 to 1000000
     max-level: auto
     # Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs
-    # from the majority's. Allowed: 0s to 7d
+    # from the table on the majority of nodes. Allowed: 0s to 7d
     check-interval: 10m
     # When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older entries. The
     # value is capped at 1/16 of the heap. Allowed: 65536 to 1073741824
@@ -167,30 +168,31 @@ flom:
     # Allowed: 0 to 1000000
     max-handshakes-per-source: 0
     # Maximum number of messages per second from one source; 0 means no limit. Further messages are delayed. Taking a
-    # lock and releasing it count as two messages. Allowed: 0 to 1000000
+    # lock counts as one message, and releasing it counts as another. Allowed: 0 to 1000000
     max-requests-per-source-per-second: 0
     # Time within which a new connection must send its first complete message. Allowed: 10ms to 1h
     first-message-timeout: 10s
     # Maximum size of one client's unread responses, in bytes. A client that exceeds this limit is disconnected.
     # Allowed: 1024 to 1073741824
     max-pending-answer-bytes: 65536
-    # Number of unanswered requests at which the server pauses reading from a connection. Allowed: 1 to 1000000
+    # The server pauses reading from a connection while this many of its requests are unanswered. Allowed: 1 to 1000000
     max-unanswered-requests: 64
     # Maximum total size of all clients' unread responses, in bytes. When this limit is exceeded, the server disconnects
-    # clients that use more than an equal share of it. Allowed: auto, or 1024 to 1099511627776
+    # clients that use more than their equal share. Allowed: auto, or 1024 to 1099511627776
     max-pending-answer-bytes-total: auto
     # File permissions of the Unix domain socket. Allowed: permissions for owner, group and others, such as rwxrwx---
     socket-permissions: rwx------
-    # Networks from which the server accepts a shutdown message. The Unix domain socket is always allowed.
-    # Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
+    # Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix domain socket are
+    # always accepted. Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
     shutdown-from: 127.0.0.0/8,::1
-    # Time that lock holders get to finish during a shutdown. If the value is 0, the server does not wait after a
-    # signal, but waits indefinitely after a shutdown message or an HTTP drain request. Allowed: 0s to 24h
+    # How long the server waits for lock holders to finish during a shutdown. If the value is 0, a signal stops the
+    # server immediately, whereas a shutdown message or an HTTP drain request makes it wait indefinitely for holders.
+    # Allowed: 0s to 24h
     drain-timeout: 0ms
     # Number of threads that serve connections; auto means half the number of processors. Allowed: auto, or 1 to 1024
     event-loops: auto
-    # Linux I/O interface: epoll or io_uring. io_uring is faster with many busy clients, but most containers block it,
-    # in which case the server fails to start. Allowed: epoll or io_uring
+    # Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most containers block
+    # io_uring, and the server then fails to start. Allowed: epoll or io_uring
     transport: epoll
     # Number that this node includes in every session ID. Allowed: 0 to 65535
     node-id: 0
@@ -230,7 +232,7 @@ flom:
     # Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be shorter.
     # Allowed: 10ms to 1h
     idle-timeout: 75s
-    # Time that HTTP requests get to complete in the last step of a shutdown. Allowed: 0s to 1h
+    # How long the server waits for running HTTP requests at the end of a shutdown. Allowed: 0s to 1h
     stop-timeout: 1s
 
   # Limits on leases, which hold locks independently of a connection. See leases.md.
@@ -262,8 +264,8 @@ flom:
     # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
     # Directory in which the server stores a generated operator token at startup. The flom command finds the token only
-    # if this setting is auto. The server then uses /run/flomd if that directory exists, and otherwise flomd-USER in the
-    # temporary directory. Allowed: auto, empty (no local token), or the path of a directory
+    # if this setting is auto. With auto, the server uses /run/flomd if it exists. Otherwise, the server uses flomd-USER
+    # in the temporary directory. Allowed: auto, empty (no local token), or the path of a directory
     token-directory: auto
     # Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false if a local proxy
     # forwards remote requests. Allowed: true or false
@@ -285,8 +287,8 @@ flom:
 
   # Optional metrics.
   metrics:
-    # Resources that get their own holder and waiter gauges. Each name adds time series, so keep the list short.
-    # Allowed: resource names, separated by commas
+    # Resources that get their own holder and waiter gauges. Each name creates additional time series, so keep the list
+    # short. Allowed: resource names, separated by commas
     resources: ""
 
   # Tracing of locks. It requires libraries that are not in the jar; see operating.md.

@@ -169,6 +169,7 @@ final class AccessRuleReader {
     }
 
     private AccessRuleException bad(String what, String allowed) {
-        return new AccessRuleException(index, "rules[" + index + "] = " + text + ": " + what + ". Expected: " + allowed);
+        return new AccessRuleException(
+                index, "rules[" + index + "] = " + text + ": " + what + ". Expected: " + allowed);
     }
 }

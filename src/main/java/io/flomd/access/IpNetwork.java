@@ -34,7 +34,8 @@ public final class IpNetwork {
     public static IpNetwork parse(String text) {
         IpNetwork network = parseOrNull(text);
         if (network == null) {
-            throw new IllegalArgumentException("'" + text + "' is neither an IP address nor a network such as 192.0.2.0/24");
+            throw new IllegalArgumentException(
+                    "'" + text + "' is neither an IP address nor a network such as 192.0.2.0/24");
         }
         return network;
     }

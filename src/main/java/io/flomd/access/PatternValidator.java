@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * silently protect nothing.
  */
 final class PatternValidator {
-    private static final String SEPARATED =
-            "values separated by |; use ? to match a literal comma or semicolon";
+    private static final String SEPARATED = "values separated by |; use ? to match a literal comma or semicolon";
     private static final String UNQUOTED = "a pattern without quotes";
     private static final String ANY_TEXT = "a FLoM resource name, or any text with a leading slash, such as /my-job";
 

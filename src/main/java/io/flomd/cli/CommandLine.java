@@ -59,7 +59,8 @@ final class CommandLine {
             }
         }
         if (next < args.length && !args[next].isEmpty() && isTypographicDash(args[next].charAt(0))) {
-            throw failure("Unknown option " + args[next] + "; it starts with a typographic dash, so retype it with '-'");
+            throw failure(
+                    "Unknown option " + args[next] + "; it starts with a typographic dash, so retype it with '-'");
         }
     }
 

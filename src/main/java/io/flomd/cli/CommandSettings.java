@@ -236,10 +236,9 @@ final class CommandSettings {
                 FlomConfKey.missingTlsFile(unknownTlsKey != null, tlsCertificate, tlsPrivateKey, tlsCaCertificate);
         if (missing != null) {
             throw CommandFailure.error("Configuration is not valid, cannot go on!")
-                    .because(
-                            missing.label() + " is missing"
-                                    + (unknownTlsKey == null ? "" : ", and " + unknownTlsKey + " is not a known key")
-                                    + "; set all of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or none of them");
+                    .because(missing.label() + " is missing"
+                            + (unknownTlsKey == null ? "" : ", and " + unknownTlsKey + " is not a known key")
+                            + "; set all of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or none of them");
         }
     }
 

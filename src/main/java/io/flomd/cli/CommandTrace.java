@@ -65,8 +65,7 @@ final class CommandTrace implements ClientObserver {
         try {
             return new FileOutputStream(Path.of(settings.commandTraceFile).toFile(), settings.appendTraceFile);
         } catch (IOException e) {
-            output.err(
-                    "Warning: trace file '" + settings.commandTraceFile + "' cannot be opened; tracing to stderr");
+            output.err("Warning: trace file '" + settings.commandTraceFile + "' cannot be opened; tracing to stderr");
             return null;
         }
     }

@@ -97,8 +97,7 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         if (isThere) {
             return ExitStatus.OK;
         }
-        context.output()
-                .err("flom: the lock is no longer held: it expired, or was released or revoked");
+        context.output().err("flom: the lock is no longer held: it expired, or was released or revoked");
         return ExitStatus.LOCK_GONE;
     }
 }

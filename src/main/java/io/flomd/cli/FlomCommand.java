@@ -64,9 +64,8 @@ public final class FlomCommand {
             return new FlomCommand(CommandContext.ofProcess(), launcher).run(args);
         } catch (InvalidPathException e) {
             Output.ofProcess()
-                    .err(
-                            "flom: the path '" + EscapedText.of(e.getInput())
-                                    + "' contains bytes or characters that are invalid in this locale; try LC_ALL=C.UTF-8");
+                    .err("flom: the path '" + EscapedText.of(e.getInput())
+                            + "' contains bytes or characters that are invalid in this locale; try LC_ALL=C.UTF-8");
             return ExitStatus.GENERIC_ERROR;
         } catch (RuntimeException | Error e) {
             // An uncaught exception would exit with status 1, which could be mistaken for the command's own status.

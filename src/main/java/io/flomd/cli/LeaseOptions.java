@@ -53,7 +53,8 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
             throw mistake("--take-over requires --reason TEXT, which is sent to the holder and logged");
         }
         if (line.has(Options.UNDER)) {
-            throw mistake("--take-over revokes another client's lock, and --under runs under your own; use only one of them");
+            throw mistake(
+                    "--take-over revokes another client's lock, and --under runs under your own; use only one of them");
         }
         if (settings.resourceNames.size() > 1 || !settings.resourceName().type().hasModes()) {
             throw mistake("--take-over requires a single plain lock, such as /backup");
@@ -70,12 +71,14 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
         }
         for (ResourceName name : settings.resourceNames) {
             if (keep > 0 && !canBeKept(name)) {
-                throw mistake("--keep is not supported for '" + name
-                        + "', which gives each client its own element; use a plain lock, such as /backup, or a semaphore, such as licences[5]");
+                throw mistake(
+                        "--keep is not supported for '" + name
+                                + "', which gives each client its own element; use a plain lock, such as /backup, or a semaphore, such as licences[5]");
             }
         }
         if (!settings.resourceCreate && settings.resourceTimeoutMillis != 0) {
-            throw mistake("a request with a lease cannot wait for the resource to be created; use -e no with -o 0, or without a lease");
+            throw mistake(
+                    "a request with a lease cannot wait for the resource to be created; use -e no with -o 0, or without a lease");
         }
     }
 

@@ -48,7 +48,8 @@ final class OptionHints {
             case "--command" -> "to run a shell command, use -- sh -c 'COMMAND'";
             case "--name", "--lock", "--resource" -> "to name the lock, use -r NAME";
             case "--host", "--server" -> "to specify the server, use -a HOST";
-            case "--ttl" -> "--hold=TIME limits how long a command runs, and --lease=TIME is the time to live of a lease";
+            case "--ttl" ->
+                "--hold=TIME limits how long a command runs, and --lease=TIME is the time to live of a lease";
             case "--list", "--ls" -> "to list the locks, use --show";
             default -> null;
         };
@@ -151,7 +152,7 @@ final class OptionHints {
      * seconds.
      */
     static String forBareTime(String spelling, long millis) {
-        return "flom: warning: a number without a unit means milliseconds, so " + spelling + " is " + millis + "ms. Use "
-                + millis + "s for seconds, or " + millis + "ms to silence this warning";
+        return "flom: warning: a number without a unit means milliseconds, so " + spelling + " is " + millis
+                + "ms. Use " + millis + "s for seconds, or " + millis + "ms to silence this warning";
     }
 }

@@ -64,7 +64,8 @@ final class OptionRules {
                 first = given;
             } else if (action(first) != action(given)
                     || !String.valueOf(first.value()).equals(String.valueOf(given.value()))) {
-                throw refusal(describe(first) + " and " + describe(given) + " are separate actions; run flom once for each");
+                throw refusal(
+                        describe(first) + " and " + describe(given) + " are separate actions; run flom once for each");
             }
         }
         return first;
@@ -95,8 +96,7 @@ final class OptionRules {
 
     private static String adviceOnShutdown(Given selector) {
         return action(selector) == Action.QUIESCE_EXIT || action(selector) == Action.IMMEDIATE_EXIT
-                ? "; " + selector.spelling()
-                        + " shuts the server down. For an exclusive lock, omit it or use -l EX"
+                ? "; " + selector.spelling() + " shuts the server down. For an exclusive lock, omit it or use -l EX"
                 : "";
     }
 

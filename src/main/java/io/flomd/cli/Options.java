@@ -78,8 +78,10 @@ final class Options {
             .text(
                     Argument.CASE_AND_STATUS,
                     "Set the exit status for an outcome: busy, no-server, lost, replaced, held, kept or free."));
-    static final Option.YesNo PROGRESS = add(own(OptionGroup.WAIT, "progress")
-            .yesNo("While waiting, print who holds the lock. This is the default on a terminal or if the CI variable is set."));
+    static final Option.YesNo PROGRESS = add(
+            own(OptionGroup.WAIT, "progress")
+                    .yesNo(
+                            "While waiting, print who holds the lock. This is the default on a terminal or if the CI variable is set."));
     static final Option.Int PRIORITY = add(own(OptionGroup.WAIT, "priority")
             .byDefault("0")
             .integer(Argument.N, "0 to 9. Higher priorities are granted first."));
@@ -104,7 +106,9 @@ final class Options {
     static final Option.Choice<KillMode> KILL_MODE = add(own(OptionGroup.COMMAND, "kill-mode")
             .key(FlomConfKey.KILL_MODE)
             .byDefault("all")
-            .choice(KillMode.values(), "Signal the command and its descendants together (all), or the command first (mixed)."));
+            .choice(
+                    KillMode.values(),
+                    "Signal the command and its descendants together (all), or the command first (mixed)."));
     static final Option.Int KILL_AFTER = add(own(OptionGroup.COMMAND, "kill-after")
             .key(FlomConfKey.KILL_AFTER)
             .byDefault("5s")
@@ -234,7 +238,9 @@ final class Options {
             .integer(Argument.TIME, "How often to check the server; 0 disables the check."));
     static final Option.Text TLS_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-certificate")
             .key(FlomConfKey.TLS_CERTIFICATE)
-            .text(Argument.FILE, "The client certificate (PEM). TLS also requires the private key and the CA certificate."));
+            .text(
+                    Argument.FILE,
+                    "The client certificate (PEM). TLS also requires the private key and the CA certificate."));
     static final Option.Text TLS_PRIVATE_KEY = add(ofFlom(OptionGroup.NETWORK, "tls-private-key")
             .key(FlomConfKey.TLS_PRIVATE_KEY)
             .text(Argument.FILE, "The client's private key (PEM)."));

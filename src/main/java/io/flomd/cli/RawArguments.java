@@ -97,8 +97,7 @@ final class RawArguments {
             for (int i = 0; i < word.length(); i++) {
                 boolean pair = i > 0 && Character.isHighSurrogate(word.charAt(i - 1));
                 if (Character.isLowSurrogate(word.charAt(i)) && !pair) {
-                    throw CommandFailure.error(
-                            "option parsing failed: argument " + number + " is not valid UTF-8");
+                    throw CommandFailure.error("option parsing failed: argument " + number + " is not valid UTF-8");
                 }
             }
         }

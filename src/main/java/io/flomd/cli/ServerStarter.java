@@ -134,8 +134,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
                 server = launch(jar);
             } else if (!alive) {
                 Files.deleteIfExists(file(HTTP));
-                throw failure(
-                        "the temporary server exited with status " + server.exitValue() + "; " + log(), null);
+                throw failure("the temporary server exited with status " + server.exitValue() + "; " + log(), null);
             }
             try {
                 Thread.sleep(CONNECT_INTERVAL_MILLIS);
@@ -145,8 +144,7 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
             }
         }
         server.destroy();
-        throw failure(
-                "the temporary server did not respond within " + START_LIMIT_SECONDS + " s; " + log(), null);
+        throw failure("the temporary server did not respond within " + START_LIMIT_SECONDS + " s; " + log(), null);
     }
 
     private String log() {

@@ -246,8 +246,8 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     }
 
     private CommandFailure failure(String what) {
-        return CommandFailure.error("flom: the HTTP API at " + what + "; set its address with --show-url, " + URL_VARIABLE
-                        + " or [Monitor]/ShowUrl")
+        return CommandFailure.error("flom: the HTTP API at " + what + "; set its address with --show-url, "
+                        + URL_VARIABLE + " or [Monitor]/ShowUrl")
                 .asNoServer(settings.status(ExitCase.NO_SERVER));
     }
 }

@@ -34,7 +34,8 @@ final class SetHint {
         int elements = AmbiguousSet.elements(UserInputName.of(name));
         if (elements > 0) {
             return "flom: '" + name + "' is a set of " + elements + " elements: " + elements
-                    + " commands run at once, each with an element as its last argument; -r /" + name + " is a single lock"
+                    + " commands run at once, each with an element as its last argument; -r /" + name
+                    + " is a single lock"
                     + HIDE;
         }
         if (name.indexOf('.') < 0 || !name.matches(LIKE_A_SET)) {

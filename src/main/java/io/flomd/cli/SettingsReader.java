@@ -32,8 +32,7 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
                 && settings.line.words().isEmpty()
                 && settings.action == Action.RUN
                 && !Files.exists(Path.of(given))) {
-            context.output()
-                    .err("flom: -c names a configuration file; to run a shell command, use -- sh -c 'COMMAND'");
+            context.output().err("flom: -c names a configuration file; to run a shell command, use -- sh -c 'COMMAND'");
         }
         if (given != null) {
             apply(Path.of(given));

@@ -50,9 +50,7 @@ final class AnswerReader {
             return e.end();
         } catch (MalformedMessageException e) {
             return new ConnectionEnd(
-                    Kind.PROTOCOL_ERROR,
-                    codeOf(e.reason()),
-                    server + " sent an invalid message: " + e.getMessage());
+                    Kind.PROTOCOL_ERROR, codeOf(e.reason()), server + " sent an invalid message: " + e.getMessage());
         } catch (IOException e) {
             return new ConnectionEnd(
                     Kind.CONNECTION_BROKEN, readFailure, "connection to " + server + " broke: " + e.getMessage());

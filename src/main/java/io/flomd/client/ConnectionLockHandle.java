@@ -112,8 +112,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     @Override
     public boolean extend(Duration time, Duration limit) {
-        throw new IllegalStateException(
-                "the lock belongs to a connection; a hold time requires a client with a lease");
+        throw new IllegalStateException("the lock belongs to a connection; a hold time requires a client with a lease");
     }
 
     @Override
@@ -157,7 +156,6 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     @Override
     public void keepFor(Duration time) {
-        throw new IllegalStateException(
-                "the lock belongs to a connection; a keep time requires a client with a lease");
+        throw new IllegalStateException("the lock belongs to a connection; a keep time requires a client with a lease");
     }
 }

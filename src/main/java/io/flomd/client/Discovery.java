@@ -92,7 +92,8 @@ public final class Discovery {
             }
             return null;
         } catch (IOException e) {
-            throw new FlomException(ReturnCode.SOCKET_ERROR, "discovery failed at " + target + ": " + e.getMessage(), e);
+            throw new FlomException(
+                    ReturnCode.SOCKET_ERROR, "discovery failed at " + target + ": " + e.getMessage(), e);
         }
     }
 
@@ -157,7 +158,9 @@ public final class Discovery {
             return null;
         } catch (IOException e) {
             throw new FlomException(
-                    ReturnCode.RECVFROM_ERROR, "cannot receive a discovery response from " + target + ": " + e.getMessage(), e);
+                    ReturnCode.RECVFROM_ERROR,
+                    "cannot receive a discovery response from " + target + ": " + e.getMessage(),
+                    e);
         }
     }
 

@@ -57,7 +57,8 @@ public final class FlomLock implements Lock {
     private FlomLock(
             FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, ThreadHold>> holds, boolean isSide) {
         if (request.parts().size() > 1) {
-            throw new IllegalArgumentException("a java.util.concurrent.locks.Lock cannot represent several locks; use acquire");
+            throw new IllegalArgumentException(
+                    "a java.util.concurrent.locks.Lock cannot represent several locks; use acquire");
         }
         this.client = client;
         this.request = request.waitingForever().ownedByThread();

@@ -70,7 +70,8 @@ final class HostResolver {
         try {
             found = NetworkInterface.getByName(name);
         } catch (SocketException e) {
-            throw new FlomException(ReturnCode.INVALID_NETWORK_INTERFACE, "network interface '" + name + "' cannot be looked up", e);
+            throw new FlomException(
+                    ReturnCode.INVALID_NETWORK_INTERFACE, "network interface '" + name + "' cannot be looked up", e);
         }
         if (found == null) {
             throw new FlomException(

@@ -242,8 +242,7 @@ final class LeaseLockHandle implements LockHandle {
 
     private LockLoss holdTimeExpired() {
         return new LockLoss(
-                LockLoss.Kind.CLOSED_BY_SERVER,
-                "its hold time of " + request.holdMillis() + " ms has expired");
+                LockLoss.Kind.CLOSED_BY_SERVER, "its hold time of " + request.holdMillis() + " ms has expired");
     }
 
     /** Handles the loss of the lease: a held lock is lost, and a waiting request is repeated in a new lease. */
@@ -362,8 +361,8 @@ final class LeaseLockHandle implements LockHandle {
     @Override
     public boolean extend(Duration time, Duration limit) {
         if (request.holdMillis() == 0) {
-            throw new IllegalStateException("the lock on resource '" + request.resource()
-                    + "' has no hold time to extend");
+            throw new IllegalStateException(
+                    "the lock on resource '" + request.resource() + "' has no hold time to extend");
         }
         CompletableFuture<Boolean> answer;
         synchronized (this) {

@@ -211,8 +211,7 @@ final class LeaseRenewer {
             case "opened", "renewed" -> lease.onConfirmed(sentNanos, attributes.leftMillis());
             case "no-lease", "lease-over" ->
                 lease.lose(new LockLoss(
-                        LockLoss.Kind.CLOSED_BY_SERVER,
-                        "server " + connection.server() + " no longer has the lease"));
+                        LockLoss.Kind.CLOSED_BY_SERVER, "server " + connection.server() + " no longer has the lease"));
             default ->
                 throw new FlomException(
                         attributes.state().equals("refused") ? ReturnCode.CONTAINER_FULL : ReturnCode.INVALID_OPTION,

@@ -125,8 +125,8 @@ final class LockAcquirer {
             if (end.isProtocolError()) {
                 throw new FlomException(end.code(), what);
             }
-            String since = ", and no server accepted the request again within " + Times.millis(settings.reconnectTimeout())
-                    + " ms";
+            String since = ", and no server accepted the request again within "
+                    + Times.millis(settings.reconnectTimeout()) + " ms";
             failover.onQueueLost(connection.server(), new FlomException(end.code(), what + since), System.nanoTime());
         } else if (isNew || !connection.isFlomd() || end.isDraining()) {
             FlomException why = Refusals.ended(settings, connection, end, what);

@@ -131,7 +131,8 @@ final class LockFuture extends CompletableFuture<HeldLock> {
 
     private synchronized HeldLock handOut(HeldLock lock) {
         if (isAbandoned && lock != null) {
-            throw new CancellationException("the lock was released, because all stages that awaited it had already completed");
+            throw new CancellationException(
+                    "the lock was released, because all stages that awaited it had already completed");
         }
         receivers++;
         return lock;

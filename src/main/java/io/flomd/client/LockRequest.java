@@ -103,7 +103,8 @@ public final class LockRequest {
         try {
             return of(ResourceName.of(resource));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(e.getMessage() + "; use LockRequest.ofText to name a lock with arbitrary text", e);
+            throw new IllegalArgumentException(
+                    e.getMessage() + "; use LockRequest.ofText to name a lock with arbitrary text", e);
         }
     }
 
@@ -328,8 +329,8 @@ public final class LockRequest {
     private static void requireKey(String key) {
         if (!key.matches("[A-Za-z0-9_-]{22,64}")) {
             // Do not include the key in the error message, because it may be a mistyped secret.
-            throw new IllegalArgumentException(
-                    "a key must consist of 22 to 64 letters, digits, _ or -; this one has " + key.length() + " characters");
+            throw new IllegalArgumentException("a key must consist of 22 to 64 letters, digits, _ or -; this one has "
+                    + key.length() + " characters");
         }
     }
 
@@ -381,8 +382,9 @@ public final class LockRequest {
         RequestOptions joined = options;
         for (LockRequest other : more) {
             if (!other.terms.equals(RequestTerms.DEFAULT)) {
-                throw new IllegalArgumentException("request for resource '" + other.resource()
-                        + "' has its own time limits or owner; set them on the combined request, as in a.and(b).notWaiting()");
+                throw new IllegalArgumentException(
+                        "request for resource '" + other.resource()
+                                + "' has its own time limits or owner; set them on the combined request, as in a.and(b).notWaiting()");
             }
             joined = joined.and(other.options);
             for (RequestedLock part : other.sortedLocks()) {

@@ -20,8 +20,7 @@ final class Losses {
         String why = reason == null ? "" : ": " + reason;
         String detail = switch (state.state()) {
             case LeaseReplyAttributes.REVOKED -> "an operator revoked it at server " + server + why;
-            case LeaseReplyAttributes.PARENT_ENDED ->
-                reason == null ? "its parent lock is no longer held" : reason;
+            case LeaseReplyAttributes.PARENT_ENDED -> reason == null ? "its parent lock is no longer held" : reason;
             default -> "server " + server + " no longer has it (" + state.state() + ")" + why;
         };
         ResourceName part = name == null || request.parts().size() == 1 ? null : ResourceName.ofBytesAsText(name);

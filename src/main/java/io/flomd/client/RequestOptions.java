@@ -21,8 +21,8 @@ record RequestOptions(
      */
     RequestOptions and(RequestOptions other) {
         if (group != null && other.group != null && !group.equals(other.group)) {
-            throw new IllegalArgumentException("all locks of a request must have the same group, but these have '" + group
-                    + "' and '" + other.group + "'");
+            throw new IllegalArgumentException("all locks of a request must have the same group, but these have '"
+                    + group + "' and '" + other.group + "'");
         }
         boolean hasTwoReasons = reason != null && other.reason != null && !reason.contains(other.reason);
         Set<Long> tokens = new LinkedHashSet<>(beside);

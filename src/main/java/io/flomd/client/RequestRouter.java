@@ -36,8 +36,8 @@ final class RequestRouter {
     CompletableFuture<HeldLock> acquireAsync(LockRequest request) {
         requireLeaseIfNeeded(request);
         if (request.isOwnedByThread()) {
-            throw new IllegalArgumentException(
-                    "resource '" + request.resource() + "': a lock that is acquired asynchronously cannot be owned by a thread");
+            throw new IllegalArgumentException("resource '" + request.resource()
+                    + "': a lock that is acquired asynchronously cannot be owned by a thread");
         }
         Call call = Call.begin(client.settings(), true);
         if (leaseManager == null || SeveralLocks.isOversized(request)) {
@@ -141,9 +141,8 @@ final class RequestRouter {
 
     private void requireLeaseIfNeeded(LockRequest request) {
         if (leaseManager == null && request.needsLease()) {
-            throw new IllegalArgumentException(
-                    "resource '" + request.resource()
-                            + "': a hold time or keep time requires a client with a lease (ClientSettings.Builder.lease)");
+            throw new IllegalArgumentException("resource '" + request.resource()
+                    + "': a hold time or keep time requires a client with a lease (ClientSettings.Builder.lease)");
         }
     }
 }

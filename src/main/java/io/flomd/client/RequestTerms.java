@@ -7,8 +7,8 @@ record RequestTerms(long waitLimitMillis, long holdMillis, long keepMillis, bool
 
     RequestTerms {
         if (holdMillis > 0 && keepMillis > holdMillis) {
-            throw new IllegalArgumentException("hold time " + holdMillis + " ms must not be shorter than keep time "
-                    + keepMillis + " ms");
+            throw new IllegalArgumentException(
+                    "hold time " + holdMillis + " ms must not be shorter than keep time " + keepMillis + " ms");
         }
     }
 }

@@ -27,8 +27,8 @@ record RequestedLock(
             throw new IllegalArgumentException("resource '" + resource + "' has no element '" + element
                     + "': the resource must be a set that contains the element, such as 'red.green.blue'");
         } else if (element != null && quantity != 1) {
-            throw new IllegalArgumentException("quantity " + quantity + " is not allowed for element '"
-                    + element + "' of set '" + resource + "'; it must be 1");
+            throw new IllegalArgumentException("quantity " + quantity + " is not allowed for element '" + element
+                    + "' of set '" + resource + "'; it must be 1");
         }
     }
 

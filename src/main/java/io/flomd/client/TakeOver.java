@@ -30,8 +30,8 @@ record TakeOver(
             throw new IllegalArgumentException("resource '" + request.resource()
                     + "': a takeover requires a single plain lock, such as /backup, and a reason");
         } else if (!request.mayCreate()) {
-            throw new IllegalArgumentException(
-                    "resource '" + request.resource() + "': a takeover always creates the resource if it does not exist");
+            throw new IllegalArgumentException("resource '" + request.resource()
+                    + "': a takeover always creates the resource if it does not exist");
         }
     }
 

@@ -26,17 +26,21 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param bootstrap Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false
  *     once the cluster is running.
  * @param port Port for traffic between nodes, unless the member list specifies one.
- * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on its own address from the member list.
- * @param secret Shared secret of at least 16 characters that authenticates the nodes. A secret or an SSL bundle is required unless all nodes use loopback addresses.
+ * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on
+ *     its own address from the member list.
+ * @param secret Shared secret of at least 16 characters that authenticates the nodes. A secret or an SSL bundle is
+ *     required unless all nodes use loopback addresses.
  * @param bundle Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
- * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks held by that node's clients.
- *     The value must be at least 10 times the renew-interval and at least 4 times the election-timeout.
+ * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks held by that node's
+ *     clients. The value must be at least 10 times the renew-interval and at least 4 times the election-timeout.
  * @param renewInterval Interval between a node's heartbeats.
  * @param electionTimeout If the followers receive no message from the leader for this long, they start an election.
  * @param maxClockDifference A node cannot be the leader if its clock differs from the median of all members' clocks by
  *     more than this value.
- * @param maxLevel Highest table level (feature set) that this node allows; auto means the highest level that its release supports. To keep a rollback possible, set this to the current level before you upgrade.
- * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs from the table on the majority of nodes.
+ * @param maxLevel Highest table level (feature set) that this node allows; auto means the highest level that its
+ *     release supports. To keep a rollback possible, set this to the current level before you upgrade.
+ * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
+ *     its table differs from the table on the majority of nodes.
  * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older
  *     entries. The value is capped at 1/16 of the heap.
  */
@@ -153,9 +157,10 @@ public record ClusterProperties(
             throw new StartException("flom.cluster.secret and flom.cluster.bundle are both set; use only one of them");
         }
         if (!secret.isEmpty() && secret.length() < SharedSecret.MIN_LENGTH) {
-            throw new StartException("flom.cluster.secret has " + secret.length()
-                    + " characters; the minimum is " + SharedSecret.MIN_LENGTH
-                    + ", and 32 random characters are recommended: anyone who can reach the port can guess the secret offline");
+            throw new StartException(
+                    "flom.cluster.secret has " + secret.length()
+                            + " characters; the minimum is " + SharedSecret.MIN_LENGTH
+                            + ", and 32 random characters are recommended: anyone who can reach the port can guess the secret offline");
         }
         boolean listensBeyondLoopback = !listenAddress.isEmpty() && !isLoopback(listenAddress);
         if (!isSecured() && (listensBeyondLoopback || all.stream().anyMatch(member -> !isLoopback(member.host())))) {

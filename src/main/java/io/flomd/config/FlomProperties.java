@@ -59,7 +59,8 @@ public final class FlomProperties {
      * @param discoveryTtl IP time to live of a client's discovery queries.
      * @param tcpKeepaliveTime Seconds that a connection can be idle before the first keepalive probe.
      * @param tcpKeepaliveIntvl Seconds between keepalive probes.
-     * @param tcpKeepaliveProbes Number of unanswered probes after which the server closes a connection and releases that client's locks.
+     * @param tcpKeepaliveProbes Number of unanswered probes after which the server closes a connection and releases
+     *     that client's locks.
      */
     @ConfigurationProperties("flom.network")
     public record Network(
@@ -199,7 +200,8 @@ public final class FlomProperties {
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
      * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
-     *     command finds the token only if this setting is auto. With auto, the server uses /run/flomd if it exists. Otherwise, the server uses flomd-USER in the temporary directory.
+     *     command finds the token only if this setting is auto. With auto, the server uses /run/flomd if it exists.
+     *     Otherwise, the server uses flomd-USER in the temporary directory.
      * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
      * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further
@@ -255,7 +257,8 @@ public final class FlomProperties {
     /**
      * Optional metrics.
      *
-     * @param resources Resources that get their own holder and waiter gauges. Each name creates additional time series, so keep the list short.
+     * @param resources Resources that get their own holder and waiter gauges. Each name creates additional time series,
+     *     so keep the list short.
      */
     @ConfigurationProperties("flom.metrics")
     public record Metrics(

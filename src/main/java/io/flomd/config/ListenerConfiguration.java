@@ -114,8 +114,7 @@ class ListenerConfiguration {
 
     @Bean
     IdleShutdown idleShutdown(LockEngine engine, Drain drain, FatalErrorHandler fatalErrors) {
-        return new IdleShutdown(
-                engine::isIdle, () -> drain.begin("it is idle (flom.daemon.lifespan)"), fatalErrors);
+        return new IdleShutdown(engine::isIdle, () -> drain.begin("it is idle (flom.daemon.lifespan)"), fatalErrors);
     }
 
     /**

@@ -17,7 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxLocksPerSession Maximum number of locks that one session holds or waits for.
  * @param maxOvertakes Number of times that later requests are allowed to overtake a waiting request. Use 0 for strict
  *     FIFO order, or -1 for no limit.
- * @param maxTimestampElements Maximum number of past values that a timestamp resource stores in order to prevent duplicates.
+ * @param maxTimestampElements Maximum number of past values that a timestamp resource stores in order to prevent
+ *     duplicates.
  * @param maxTableBytes Maximum heap memory used by all resources, holders and waiters, in bytes.
  * @param maxPathLevels Maximum number of levels in a hierarchical name. Deeper names are refused with return code -14.
  * @param maxLeases Maximum number of leases; 0 disables leases.

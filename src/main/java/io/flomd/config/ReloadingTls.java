@@ -71,11 +71,7 @@ final class ReloadingTls<T> implements AutoCloseable {
 
     enum Use {
         CLIENTS("the TLS certificate", "flom.tls", LockMeters.TLS_EXPIRY, LockMeters.TLS_RELOADS),
-        NODES(
-                "the cluster certificate",
-                "flom.cluster",
-                LockMeters.CLUSTER_TLS_EXPIRY,
-                LockMeters.CLUSTER_TLS_RELOADS);
+        NODES("the cluster certificate", "flom.cluster", LockMeters.CLUSTER_TLS_EXPIRY, LockMeters.CLUSTER_TLS_RELOADS);
 
         private final String what;
         private final String section;
@@ -109,7 +105,8 @@ final class ReloadingTls<T> implements AutoCloseable {
                     }
                 }
             }
-            throw new IllegalArgumentException("the bundle has no certificate with a private key; use a bundle with a keystore");
+            throw new IllegalArgumentException(
+                    "the bundle has no certificate with a private key; use a bundle with a keystore");
         }
     }
 

@@ -22,14 +22,19 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param firstMessageTimeout Time within which a new connection must send its first complete message.
  * @param maxPendingAnswerBytes Maximum size of one client's unread responses, in bytes. A client that exceeds this
  *     limit is disconnected.
- * @param maxUnansweredRequests The server pauses reading from a connection while this many of its requests are unanswered.
+ * @param maxUnansweredRequests The server pauses reading from a connection while this many of its requests are
+ *     unanswered.
  * @param maxPendingAnswerBytesTotal Maximum total size of all clients' unread responses, in bytes. When this limit is
  *     exceeded, the server disconnects clients that use more than their equal share.
  * @param socketPermissions File permissions of the Unix domain socket.
- * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix domain socket are always accepted.
- * @param drainTimeout How long the server waits for lock holders to finish during a shutdown. If the value is 0, a signal stops the server immediately, whereas a shutdown message or an HTTP drain request makes it wait indefinitely for holders.
+ * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix
+ *     domain socket are always accepted.
+ * @param drainTimeout How long the server waits for lock holders to finish during a shutdown. If the value is 0, a
+ *     signal stops the server immediately, whereas a shutdown message or an HTTP drain request makes it wait
+ *     indefinitely for holders.
  * @param eventLoops Number of threads that serve connections; auto means half the number of processors.
- * @param transport Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most containers block io_uring, and the server then fails to start.
+ * @param transport Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most
+ *     containers block io_uring, and the server then fails to start.
  * @param nodeId Number that this node includes in every session ID.
  */
 @ConfigurationProperties("flom.server")

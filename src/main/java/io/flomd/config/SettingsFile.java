@@ -48,7 +48,8 @@ final class SettingsFile extends ByteArrayResource {
                 return new SettingsFile(
                         saved, lines.map(SettingsFile::utf8IfValid).collect(Collectors.joining("\n")));
             }
-            throw new StartException(EscapedText.of(saved.getDescription() + " is not valid UTF-8: save it as UTF-8"), e);
+            throw new StartException(
+                    EscapedText.of(saved.getDescription() + " is not valid UTF-8: save it as UTF-8"), e);
         }
     }
 

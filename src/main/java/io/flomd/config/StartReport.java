@@ -116,7 +116,8 @@ record StartReport(
                     String.join(", ", certificateRules));
         }
         if (access.dryRun()) {
-            LOG.warn("access rules are not enforced; requests that they would deny are only counted (flom.access.dry-run)");
+            LOG.warn(
+                    "access rules are not enforced; requests that they would deny are only counted (flom.access.dry-run)");
         }
     }
 

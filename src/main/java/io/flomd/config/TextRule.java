@@ -40,7 +40,9 @@ enum TextRule {
      * Accepts any text here. {@link FlomProperties.Access#read} checks the rules, so that it can report the index of an
      * invalid one.
      */
-    ACCESS_RULE("allow or deny, followed by the conditions what=, from=, principal=, resource=, types= and modes=", text -> true),
+    ACCESS_RULE(
+            "allow or deny, followed by the conditions what=, from=, principal=, resource=, types= and modes=",
+            text -> true),
     /** Node names are restricted because they become part of file names. */
     NODE(
             "empty (no cluster), or at most 63 letters, digits and hyphens",
@@ -51,7 +53,8 @@ enum TextRule {
      * message.
      */
     SECRET("empty (none), or at least 16 characters", text -> true),
-    PERMISSIONS("permissions for owner, group and others, such as rwxrwx---", text -> text.matches("([r-][w-][x-]){3}")),
+    PERMISSIONS(
+            "permissions for owner, group and others, such as rwxrwx---", text -> text.matches("([r-][w-][x-]){3}")),
     TOKEN(
             "empty (none), or 16 to 256 visible ASCII characters",
             text -> text.isEmpty() || Tokens.Source.TOKEN.matcher(text).matches()),

@@ -64,8 +64,9 @@ public record TlsProperties(
                     + " is missing; set all of certificate, private-key and ca-certificate, or none of them");
         }
         if (any && !bundle.isEmpty()) {
-            throw new StartException("flom.tls.bundle = " + bundle
-                    + " conflicts with flom.tls.certificate, private-key and ca-certificate; use either the bundle or the files");
+            throw new StartException(
+                    "flom.tls.bundle = " + bundle
+                            + " conflicts with flom.tls.certificate, private-key and ca-certificate; use either the bundle or the files");
         }
         if (checkPeerId && !(isOn() && needsClientCertificate())) {
             throw new StartException("flom.tls.check-peer-id = true requires client certificates; set it to false,"

@@ -123,10 +123,9 @@ public final class DiscoveryResponder implements SmartLifecycle {
     private InetAddress groupAddress() {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(settings.group());
         if (address == null || !address.isMulticastAddress()) {
-            throw new DiscoveryException(
-                    "flom.daemon.multicast-address = " + settings.group()
-                            + ": not a multicast address. Use an address from 224.0.0.0 to 239.255.255.255, or in"
-                            + " ff00::/8");
+            throw new DiscoveryException("flom.daemon.multicast-address = " + settings.group()
+                    + ": not a multicast address. Use an address from 224.0.0.0 to 239.255.255.255, or in"
+                    + " ff00::/8");
         }
         return address;
     }
@@ -177,8 +176,10 @@ public final class DiscoveryResponder implements SmartLifecycle {
     private String hint() {
         boolean isIpv6 = groupAddress() instanceof Inet6Address;
         return host.lacks(isIpv6)
-                ? ". This host has no " + (isIpv6 ? "IPv6 address: use a group such as 239.255.0.1" : "IPv4 address:"
-                        + " use a group such as ff08::1")
+                ? ". This host has no "
+                        + (isIpv6
+                                ? "IPv6 address: use a group such as 239.255.0.1"
+                                : "IPv4 address:" + " use a group such as ff08::1")
                         + ", or disable discovery (flom.discovery.enabled=false)"
                 : "";
     }

@@ -46,9 +46,10 @@ public class EmbeddedServerAutoConfiguration {
         if (isTest) {
             return;
         } else if (!environment.containsProperty("flom.test.embedded")) {
-            throw new IllegalStateException("flomd-spring-boot-test is on the class path, but no test is running. It would"
-                    + " replace flom.client.server, so each instance would have its own locks. Give the dependency"
-                    + " test scope, or set flom.test.embedded to false (use the server) or true (use local locks)");
+            throw new IllegalStateException(
+                    "flomd-spring-boot-test is on the class path, but no test is running. It would"
+                            + " replace flom.client.server, so each instance would have its own locks. Give the dependency"
+                            + " test scope, or set flom.test.embedded to false (use the server) or true (use local locks)");
         }
         LOG.warn("flom.test.embedded is true: this application ignores flom.client.server, and its locks do not exclude"
                 + " other instances. Never use this in production.");

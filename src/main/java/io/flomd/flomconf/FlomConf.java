@@ -68,7 +68,8 @@ public final class FlomConf {
         if (text.indexOf('\0') >= 0) {
             throw new FlomConfException(
                     Kind.MALFORMED,
-                    "file '" + file + "' contains NUL characters and may be UTF-16 without a byte order mark; save it as UTF-8");
+                    "file '" + file
+                            + "' contains NUL characters and may be UTF-16 without a byte order mark; save it as UTF-8");
         }
         return parse(text, file.toString());
     }

@@ -32,7 +32,9 @@ record LeaseLockHandlers(
         return List.of(
                 acquiring(
                                 ApiRoute.put(
-                                        LOCK, "acquireLeaseLock", "Acquire a lock, or return it if the lease already holds it"),
+                                        LOCK,
+                                        "acquireLeaseLock",
+                                        "Acquire a lock, or return it if the lease already holds it"),
                                 LeaseParameters.REASON)
                         .body(LeaseParameters.UNDER, LeaseParameters.KIND)
                         .answersOnEventLoop(request -> acquire(

@@ -79,8 +79,8 @@ final class LeaseParameters {
             "mode",
             "Lock mode, EX by default; repeating a granted request with a weaker mode downgrades its lock",
             List.of(LockMode.values()));
-    static final ApiParameter<Long> QUANTITY =
-            ApiParameter.number("quantity", "Units of a semaphore or elements of a set, 1 by default", 1, Integer.MAX_VALUE);
+    static final ApiParameter<Long> QUANTITY = ApiParameter.number(
+            "quantity", "Units of a semaphore or elements of a set, 1 by default", 1, Integer.MAX_VALUE);
     static final ApiParameter<Long> PRIORITY = ApiParameter.number(
             "priority", "Waiting requests with a higher priority get the lock first", 0, AcquireOptions.MAX_PRIORITY);
     static final ApiParameter<String> GROUP = ApiParameter.text(
@@ -89,8 +89,8 @@ final class LeaseParameters {
             AcquireOptions.MAX_LABEL_LENGTH);
     static final ApiParameter<String> ELEMENT = ApiParameter.text(
             "element", "The element of the set that the client needs, any by default", AcquireOptions.MAX_LABEL_LENGTH);
-    static final ApiParameter<String> REASON =
-            ApiParameter.text("reason", "Purpose of the lock, shown to other clients", AcquireOptions.MAX_REASON_LENGTH);
+    static final ApiParameter<String> REASON = ApiParameter.text(
+            "reason", "Purpose of the lock, shown to other clients", AcquireOptions.MAX_REASON_LENGTH);
     static final ApiParameter<String> REQUIRED_REASON = REASON.asRequired();
     static final ApiParameter<Duration> LIFESPAN = ApiParameter.time(
             "lifespan",

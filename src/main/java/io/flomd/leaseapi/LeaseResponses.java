@@ -269,7 +269,8 @@ record LeaseResponses(EngineClock clock) {
         }
         return switch (reply.status()) {
             case NO_LEASE ->
-                ApiProblem.of(ProblemType.NO_SUCH_LEASE, "there is no lease with this secret; specify a ttl to open one");
+                ApiProblem.of(
+                        ProblemType.NO_SUCH_LEASE, "there is no lease with this secret; specify a ttl to open one");
             case LEASE_OVER ->
                 ApiProblem.of(
                         ProblemType.LEASE_OVER,

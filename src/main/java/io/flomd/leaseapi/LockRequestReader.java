@@ -61,7 +61,8 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
                             inner,
                             outer.equals(inner)
                                     ? "resource: '" + inner + "' is listed twice; specify it only once"
-                                    : "resource: '" + outer + "' contains '" + inner + "'; specify only '" + outer + "'");
+                                    : "resource: '" + outer + "' contains '" + inner + "'; specify only '" + outer
+                                            + "'");
                 }
             }
         }

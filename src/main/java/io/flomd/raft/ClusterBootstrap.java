@@ -103,8 +103,8 @@ final class ClusterBootstrap {
             } else if (!answer.bootstrap()) {
                 return "flom.cluster.bootstrap is false on " + name;
             } else if (!answer.settings().equals(self.settings())) {
-                return "flom.cluster.members is " + self.settings() + " on this node, but " + answer.settings()
-                        + " on " + name;
+                return "flom.cluster.members is " + self.settings() + " on this node, but " + answer.settings() + " on "
+                        + name;
             }
         }
         return null;

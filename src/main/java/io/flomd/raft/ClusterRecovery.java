@@ -86,10 +86,7 @@ final class ClusterRecovery {
         }
         directory.deleteRecoveryRequest();
         node.openLog(recovered);
-        LOG.warn(
-                "this node, {}, continues as the only member; the new cluster ID is {}",
-                id(),
-                recovered.cluster());
+        LOG.warn("this node, {}, continues as the only member; the new cluster ID is {}", id(), recovered.cluster());
     }
 
     private void requireNoOtherMember(MembershipManager membership) throws StartRefusedException {
@@ -100,10 +97,10 @@ final class ClusterRecovery {
             } else if (answer.isMemberWith(membership.record())) {
                 throw refusal(other + " is still running with the cluster's log; stop that node first");
             } else if (answer.record().state() == NodeRecord.State.MEMBER) {
-                throw refusal(
-                        other + " is running in another cluster, " + answer.record().cluster()
-                                + "; if the cluster was recovered on that node, empty this node's data directory and"
-                                + " add it to that cluster");
+                throw refusal(other + " is running in another cluster, "
+                        + answer.record().cluster()
+                        + "; if the cluster was recovered on that node, empty this node's data directory and"
+                        + " add it to that cluster");
             }
         }
     }

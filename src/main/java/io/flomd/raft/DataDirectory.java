@@ -121,9 +121,8 @@ final class DataDirectory implements AutoCloseable {
         try {
             return NodeRecord.of(Files.readAllBytes(file));
         } catch (NodeRecord.LaterFormatException e) {
-            throw new StartRefusedException(
-                    "flom.cluster.data-directory = " + root + ": cannot read the file '" + RECORD + "': "
-                            + e.getMessage());
+            throw new StartRefusedException("flom.cluster.data-directory = " + root + ": cannot read the file '"
+                    + RECORD + "': " + e.getMessage());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new DamagedFileException(file, 0, "it does not identify this node: " + e.getMessage());
         }

@@ -132,7 +132,8 @@ final class MembershipManager {
         if (!leader.supportsMemberIds()) {
             throw new IllegalStateException(leader.record().node() + " is the leader and runs flomd "
                     + leader.release().name()
-                    + ", which cannot add a node running flomd " + settings.release().name()
+                    + ", which cannot add a node running flomd "
+                    + settings.release().name()
                     + "; make an upgraded node the leader and try again");
         }
         if (!record().hasLog()) {

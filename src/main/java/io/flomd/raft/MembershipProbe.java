@@ -134,8 +134,9 @@ final class MembershipProbe {
                     }
                     if (closed != null && !mayStillLearnOfRemoval(closed)) {
                         fatalErrors.onFatalError(
-                                "the log", new IllegalStateException("Ratis closed the Raft log; see its log messages"
-                                        + " for the cause"));
+                                "the log",
+                                new IllegalStateException(
+                                        "Ratis closed the Raft log; see its log messages" + " for the cause"));
                         return;
                     }
                 }

@@ -38,8 +38,8 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
             }
             pause(
                     startNanos,
-                    MemberIds.nameOf(id) + " was not removed: " + (state.isEmpty() ? "it has not disconnected its"
-                            + " clients" : state));
+                    MemberIds.nameOf(id) + " was not removed: "
+                            + (state.isEmpty() ? "it has not disconnected its" + " clients" : state));
         }
     }
 

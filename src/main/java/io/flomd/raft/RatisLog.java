@@ -241,8 +241,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             socket.setReuseAddress(true);
             socket.bind(address);
         } catch (IOException e) {
-            throw new StartRefusedException("cannot listen on cluster port " + port + " at " + (host == null ? "all"
-                    + " addresses" : host) + ": " + e.getMessage());
+            throw new StartRefusedException("cannot listen on cluster port " + port + " at "
+                    + (host == null ? "all" + " addresses" : host) + ": " + e.getMessage());
         }
     }
 

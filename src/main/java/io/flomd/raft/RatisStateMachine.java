@@ -59,8 +59,8 @@ final class RatisStateMachine extends BaseStateMachine {
             Runnable onElected,
             Runnable onClosedByRatis) {
         this.machine = machine;
-        this.leadership = new SynchronizationContext(
-                (thread, failure) -> fatalErrors.onFatalError("the leader change", failure));
+        this.leadership =
+                new SynchronizationContext((thread, failure) -> fatalErrors.onFatalError("the leader change", failure));
         this.snapshots = snapshots;
         this.fatalErrors = fatalErrors;
         this.onElected = onElected;

@@ -132,7 +132,8 @@ final class SnapshotStore implements StateMachineStorage {
             if (!reaches(entries, next, termIndex(files.get(0)).getIndex())) {
                 throw damage;
             }
-            LOG.error("{}. No data was lost, because the log still contains its entries. Check the disk",
+            LOG.error(
+                    "{}. No data was lost, because the log still contains its entries. Check the disk",
                     damage.getMessage());
         } else if (!entries.isEmpty() && entries.get(0).first() > next) {
             throw new StartRefusedException(

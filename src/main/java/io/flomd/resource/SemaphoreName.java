@@ -18,8 +18,7 @@ final class SemaphoreName {
     /** Implements {@link ResourceName#ofSemaphore}. */
     static ResourceName of(String text, int permits) {
         if (text.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the name of a semaphore must not be empty");
+            throw new IllegalArgumentException("the name of a semaphore must not be empty");
         } else if (permits < 1) {
             throw new IllegalArgumentException("a semaphore must have at least 1 permit, not " + permits);
         }

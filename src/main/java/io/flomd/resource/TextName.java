@@ -69,8 +69,7 @@ public final class TextName {
 
     private static String notEmpty(String level, List<String> levels) {
         if (level.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the path of " + levels + " must not have an empty level");
+            throw new IllegalArgumentException("the path of " + levels + " must not have an empty level");
         }
         return level;
     }

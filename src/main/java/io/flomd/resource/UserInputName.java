@@ -78,8 +78,8 @@ public final class UserInputName {
         }
         String path = text.replaceAll("//+", "/");
         String shorter = path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
-        return "each slash must be followed by a name: write '" + (shorter.isEmpty() ? "/backup" : EscapedText.of(shorter))
-                + "'";
+        return "each slash must be followed by a name: write '"
+                + (shorter.isEmpty() ? "/backup" : EscapedText.of(shorter)) + "'";
     }
 
     /**
@@ -100,6 +100,7 @@ public final class UserInputName {
     }
 
     private static String oneLock(String text) {
-        return "for a lock with this name, use '" + EscapedText.of(TextName.of(text).text()) + "'";
+        return "for a lock with this name, use '"
+                + EscapedText.of(TextName.of(text).text()) + "'";
     }
 }

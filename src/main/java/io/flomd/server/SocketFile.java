@@ -167,8 +167,8 @@ final class SocketFile {
                 return false;
             }
             throw new ListenException(
-                    "cannot listen on socket " + path + ": cannot determine whether another server is listening on it (" + e
-                            + ")",
+                    "cannot listen on socket " + path + ": cannot determine whether another server is listening on it ("
+                            + e + ")",
                     e);
         }
     }

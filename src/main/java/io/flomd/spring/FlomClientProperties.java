@@ -140,9 +140,9 @@ public record FlomClientProperties(
                 : List.of((ServerAddress.Tcp) address);
         for (ServerAddress.Tcp one : all) {
             if (!HOST.matcher(one.host()).matches() || one.port() < 1 || one.port() > MAX_PORT) {
-                throw new IllegalArgumentException(
-                        PREFIX + ".server '" + server + "': '" + one + "' is not a host with an optional port from 1 to " + MAX_PORT
-                                + ", such as locks1, locks1:28015 or [2001:db8::1]:28015");
+                throw new IllegalArgumentException(PREFIX + ".server '" + server + "': '" + one
+                        + "' is not a host with an optional port from 1 to " + MAX_PORT
+                        + ", such as locks1, locks1:28015 or [2001:db8::1]:28015");
             }
         }
         return address;

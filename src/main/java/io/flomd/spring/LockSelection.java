@@ -142,7 +142,8 @@ final class LockSelection {
         boolean isUpgrade = own.stream().anyMatch(held -> blocks(held, missing));
         if (own.size() > MAX_BESIDE) {
             throw new IllegalStateException("resource '" + missing.resource() + "': this thread holds " + own.size()
-                    + " locks that block it, and at most " + MAX_BESIDE + " are allowed; acquire it before those locks");
+                    + " locks that block it, and at most " + MAX_BESIDE
+                    + " are allowed; acquire it before those locks");
         }
         LockRequest beside = missing.beside(own.toArray(HeldLock[]::new));
         // Old servers ignore the "beside" option, so there an upgrade is blocked by the thread's own lock. Let the

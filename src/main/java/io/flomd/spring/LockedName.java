@@ -125,7 +125,10 @@ final class LockedName {
                     : super.convert(ordered, TypeDescriptor.forObject(ordered), targetType);
             if (source != null && ObjectUtils.identityToString(source).equals(converted)) {
                 throw new ConversionFailedException(
-                        sourceType, targetType, source, new IllegalArgumentException("its class does not override toString()"));
+                        sourceType,
+                        targetType,
+                        source,
+                        new IllegalArgumentException("its class does not override toString()"));
             }
             return converted;
         }

@@ -194,7 +194,9 @@ final class ObservedClient {
                         throw e;
                     } else if (isFirst) {
                         LOG.warn(
-                                "The lock on resource '{}' is waiting for a server: {}", request.resource(), e.getMessage());
+                                "The lock on resource '{}' is waiting for a server: {}",
+                                request.resource(),
+                                e.getMessage());
                     }
                     // Clear the interrupt status, because parkNanos would otherwise return immediately.
                     wasInterrupted |= !interruptible && Thread.interrupted();

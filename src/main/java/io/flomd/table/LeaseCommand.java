@@ -70,8 +70,8 @@ public sealed interface LeaseCommand extends LockCommand {
             }
             for (AcquireRequest lock : request.locks()) {
                 if (lock.mayWait() && !lock.mayCreate()) {
-                    throw new IllegalArgumentException("a lease cannot wait for another client to create "
-                            + lock.resource());
+                    throw new IllegalArgumentException(
+                            "a lease cannot wait for another client to create " + lock.resource());
                 }
                 if (times.keepMicros() > 0 && !canKeep(lock.resource())) {
                     throw new IllegalArgumentException(lock.resource() + " cannot be kept");

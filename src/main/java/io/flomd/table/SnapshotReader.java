@@ -109,9 +109,8 @@ public final class SnapshotReader {
     int readLevel() {
         int level = readInt();
         if (level < LockTable.FIRST_LEVEL || level > LockTable.NEWEST_LEVEL) {
-            throw new IllegalArgumentException(
-                    "the lock table is at level " + level + ", but this release supports levels up to "
-                            + LockTable.NEWEST_LEVEL);
+            throw new IllegalArgumentException("the lock table is at level " + level
+                    + ", but this release supports levels up to " + LockTable.NEWEST_LEVEL);
         }
         return level;
     }

@@ -114,7 +114,8 @@ final class PemFile {
         }
         throw new TlsFileException(
                 Role.PRIVATE_KEY,
-                file + " contains no PEM private key (BEGIN PRIVATE KEY, BEGIN RSA PRIVATE KEY or BEGIN EC PRIVATE KEY)",
+                file
+                        + " contains no PEM private key (BEGIN PRIVATE KEY, BEGIN RSA PRIVATE KEY or BEGIN EC PRIVATE KEY)",
                 null);
     }
 

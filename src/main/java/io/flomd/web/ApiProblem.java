@@ -119,7 +119,9 @@ public final class ApiProblem extends RuntimeException {
     public static ApiProblem needs(String role, boolean known) {
         return known
                 ? of(ProblemType.ROLE, "this request requires the " + role + " role")
-                : of(ProblemType.NO_TOKEN, "this request requires a token with the " + role + " role: " + tokenHint(role));
+                : of(
+                        ProblemType.NO_TOKEN,
+                        "this request requires a token with the " + role + " role: " + tokenHint(role));
     }
 
     /**

@@ -95,8 +95,7 @@ public final class ApiRoutes {
         return builder.route(
                         RequestPredicates.path(BASE + "/**"),
                         request -> problem(ApiProblem.of(
-                                ProblemType.NO_SUCH_ROUTE,
-                                "no such endpoint; see " + BASE + "/openapi.json")))
+                                ProblemType.NO_SUCH_ROUTE, "no such endpoint; see " + BASE + "/openapi.json")))
                 .build();
     }
 
@@ -180,8 +179,7 @@ public final class ApiRoutes {
             return ServerResponse.noContent().allow(allowed).build();
         }
         request.exchange().getResponse().getHeaders().setAllow(allowed);
-        return problem(
-                ApiProblem.of(ProblemType.METHOD, request.method() + " is not supported here; use " + allowed));
+        return problem(ApiProblem.of(ProblemType.METHOD, request.method() + " is not supported here; use " + allowed));
     }
 
     private static Mono<ServerResponse> problem(Throwable failure) {

@@ -23,7 +23,9 @@ public enum ProblemType {
     BUSY(HttpStatus.CONFLICT, "The lock was not granted; a new request needs a new number"),
     OTHER_REQUEST(HttpStatus.CONFLICT, "This request number was used for another lock"),
     LEASE_OVER(HttpStatus.GONE, "The lease has ended, and its locks are lost; a new lease needs a new secret"),
-    REQUEST_OVER(HttpStatus.GONE, "The lock with this request number was released or lost; a new request needs a new number"),
+    REQUEST_OVER(
+            HttpStatus.GONE,
+            "The lock with this request number was released or lost; a new request needs a new number"),
     TOO_MANY_LEASES(HttpStatus.TOO_MANY_REQUESTS, "Too many leases are open, in total or from this address"),
     TOO_MANY_WRONG_TOKENS(HttpStatus.TOO_MANY_REQUESTS, "Too many wrong tokens came from this address"),
     FAULT(HttpStatus.INTERNAL_SERVER_ERROR, "An internal error occurred; see the server's log"),

@@ -151,7 +151,8 @@ final class MessageBuilder {
                         step,
                         // Only the first answer to a request carries the server's machine id.
                         step == LockAnswer.FIRST ? text(PEERID) : null,
-                        required(values.get(RC), "rc attribute in its answer element").int32(),
+                        required(values.get(RC), "rc attribute in its answer element")
+                                .int32(),
                         text(ELEMENT),
                         values.containsKey(TOKEN) ? (Long) int64(TOKEN) : null,
                         text(HOLDER),
@@ -165,8 +166,7 @@ final class MessageBuilder {
                 yield new FlomMessage.Ping(step, loss, loss == null ? null : optionalName());
             }
             case DISCOVER_REQUEST -> new FlomMessage.DiscoverRequest();
-            case DISCOVER_ANSWER ->
-                new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "network address"), port());
+            case DISCOVER_ANSWER -> new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "network address"), port());
             case SHUTDOWN -> {
                 required(shutdownSeen ? Boolean.TRUE : null, "shutdown element");
                 yield new FlomMessage.Shutdown(text(PEERID), int32(IMMEDIATE) != 0);

@@ -113,8 +113,8 @@ public final class MessageReader {
         reader.feed(bytes, offset, length);
         FlomMessage message = reader.next();
         if (message == null) {
-            throw new MalformedMessageException(NOT_XML, "a datagram of " + length + " bytes contains no complete"
-                    + " message");
+            throw new MalformedMessageException(
+                    NOT_XML, "a datagram of " + length + " bytes contains no complete" + " message");
         }
         if (reader.isInsideMessage() || reader.next() != null) {
             throw new MalformedMessageException(UNEXPECTED_CONTENT, "a datagram contains more than one message");

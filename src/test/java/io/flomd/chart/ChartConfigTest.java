@@ -60,8 +60,7 @@ class ChartConfigTest {
             int locks = Objects.requireNonNull(context.getBean(FlomServer.class).address())
                     .getPort();
             exchange("127.0.0.6", locks, MessageWriter.encode(new FlomMessage.Shutdown(null, true)));
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> output.toString().contains("ignored, permission denied"));
+            await().atMost(Duration.ofMinutes(1)).until(() -> output.toString().contains("ignored, permission denied"));
             assertThat(context.getBean(ServerProperties.class).shutdownFrom()).containsExactly("127.0.0.1", "::1");
         }
     }

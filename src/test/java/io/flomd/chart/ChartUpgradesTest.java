@@ -39,7 +39,8 @@ class ChartUpgradesTest {
             StatefulSet | flomd |                               | fullnameOverride: locks
             StatefulSet | locks |                               | {}
             """)
-    void rejectsUpgradeThatWouldLeaveOldDeploymentOrStatefulSetRunning(String kind, String name, String spec, String values) {
+    void rejectsUpgradeThatWouldLeaveOldDeploymentOrStatefulSetRunning(
+            String kind, String name, String spec, String values) {
         assertThatThrownBy(() -> Chart.renderValues(withOld(kind, name, RELEASE_LABELS, spec, values)))
                 .hasMessageContaining("the %s %s of this release already exists", kind, name)
                 .hasMessageContaining(

@@ -171,7 +171,8 @@ class ClusterChartTest {
     }
 
     /**
-     * This test covers the alerts for clusters. PrometheusQueriesTest checks the other alerts against a running standalone server.
+     * This test covers the alerts for clusters. PrometheusQueriesTest checks the other alerts against a running
+     * standalone server.
      */
     @Test
     void clusterAlertsUseOnlyExistingMetrics() {

@@ -73,8 +73,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @Test
     void rejectsOptionWithInvalidUtf8() throws Exception {
         CommandRun run = script.run("flom -r \"$(printf 'a\\377')\" -- echo ran");
-        assertThat(run)
-                .isEqualTo(new CommandRun(99, "", "option parsing failed: argument 8 is not valid UTF-8\n"));
+        assertThat(run).isEqualTo(new CommandRun(99, "", "option parsing failed: argument 8 is not valid UTF-8\n"));
     }
 
     @Test
@@ -168,8 +167,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @Test
     void reportsMissingJavaInstallation() throws Exception {
         assertThat(script.run("export JAVA_HOME=/nonexistent", "flom -- echo ran"))
-                .isEqualTo(
-                        new CommandRun(99, "", "flom: cannot find java in /nonexistent/bin; check JAVA_HOME\n"));
+                .isEqualTo(new CommandRun(99, "", "flom: cannot find java in /nonexistent/bin; check JAVA_HOME\n"));
         assertThat(script.run("unset JAVA_HOME", "PATH=/nonexistent", "flom -- echo ran"))
                 .isEqualTo(new CommandRun(99, "", "flom: cannot find java in PATH\n"));
     }

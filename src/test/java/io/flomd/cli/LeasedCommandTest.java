@@ -147,9 +147,7 @@ class LeasedCommandTest {
         assertThat(isFree("/deploy")).isTrue();
         assertThat(flom(key))
                 .isEqualTo(new CommandRun(
-                        1,
-                        "",
-                        "flom: the lock is no longer held: it expired, or was released or revoked\n"));
+                        1, "", "flom: the lock is no longer held: it expired, or was released or revoked\n"));
     }
 
     @Test

@@ -77,9 +77,7 @@ class NameHintsTest {
         assertThat(errOf("/backup\r"))
                 .startsWith(
                         "Warning: the name is '/backup\\r', with trailing whitespace, which makes it a different name\n");
-        assertThat(errOf("/gro\u0308\u00dfe"))
-                .startsWith("Warning: ")
-                .contains("with decomposed accents");
+        assertThat(errOf("/gro\u0308\u00dfe")).startsWith("Warning: ").contains("with decomposed accents");
         assertThat(errOf("/gr\u00f6\u00dfe")).doesNotContain("Warning");
     }
 

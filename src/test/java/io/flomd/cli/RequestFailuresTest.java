@@ -65,8 +65,9 @@ class RequestFailuresTest {
                         "resource '/backup': server HOST:PORT closed the connection without a response: it is shutting"
                                 + " down, is not ready, requires TLS, or has too many clients");
         assertThat(causeFrom(first(1), new ScriptedServer.Close()))
-                .isEqualTo("resource '/backup': server HOST:PORT closed the connection, and no server accepted the request"
-                        + " again within 100 ms");
+                .isEqualTo(
+                        "resource '/backup': server HOST:PORT closed the connection, and no server accepted the request"
+                                + " again within 100 ms");
         assertThat(causeFrom(first(1), later(32, 4), new ScriptedServer.Close()))
                 .isEqualTo("resource '/backup': server HOST:PORT is shutting down and accepts no more requests, and no"
                         + " server accepted the request again within 100 ms");
@@ -84,8 +85,7 @@ class RequestFailuresTest {
         AccessRules rules = AccessRules.of(List.of("deny resource=/prod/*", "deny resource=secret"));
         try (TestServer server = new TestServer(TestServer.settings("127.0.0.1"), rules)) {
             int port = server.address().getPort();
-            String refused = "': refused by server 127.0.0.1:" + port
-                    + ": its access rules deny this client the lock";
+            String refused = "': refused by server 127.0.0.1:" + port + ": its access rules deny this client the lock";
             assertThat(causeAt(port, "-r", "secret", "--", "true")).isEqualTo("resource 'secret" + refused);
             assertThat(causeAt(port, "-r", "/prod/db", "--", "true"))
                     .isEqualTo("resource '/prod/db" + refused + ", or the path has too many levels");
@@ -98,7 +98,8 @@ class RequestFailuresTest {
             int port = server.address().getPort();
             assertThat(causeAt(port, "-r", "_t_%Y%d[1]", "--", "true"))
                     .isEqualTo(
-                            "resource '_t_%Y%d[1]': refused by server 127.0.0.1:" + port + ": the timestamp must change at"
+                            "resource '_t_%Y%d[1]': refused by server 127.0.0.1:" + port
+                                    + ": the timestamp must change at"
                                     + " least once an hour, so its format must contain one of %H %I %M %R %S %T %X %c %r %s #f");
             assertThat(causeAt(port, "-r", "n[2]", "-q", "3", "--", "true"))
                     .isEqualTo("resource 'n[2]': it has 2 units, but 3 were requested");

@@ -52,7 +52,8 @@ class ServerSearchTest {
             assertThat(ran).doesNotExist();
             place.begin(next.address().getPort());
             // Standard error is not checked, because flom reports the outage only if it reconnects during it.
-            assertThat(command.get(LIMIT.toSeconds(), TimeUnit.SECONDS).exitStatus()).isZero();
+            assertThat(command.get(LIMIT.toSeconds(), TimeUnit.SECONDS).exitStatus())
+                    .isZero();
             assertThat(ran).exists();
         }
     }

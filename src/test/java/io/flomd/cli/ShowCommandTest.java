@@ -189,9 +189,7 @@ class ShowCommandTest {
     void reportsInvalidUrlWithoutStackTrace(String bad) {
         CommandRun run = CommandRun.of("--show-url", bad, "--show");
         assertThat(run.exitStatus()).isEqualTo(99);
-        assertThat(run.err())
-                .startsWith("flom: the HTTP API at " + bad)
-                .contains("FLOM_SHOW_URL");
+        assertThat(run.err()).startsWith("flom: the HTTP API at " + bad).contains("FLOM_SHOW_URL");
         assertThat(run.err().lines()).hasSize(1);
     }
 

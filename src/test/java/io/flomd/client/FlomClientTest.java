@@ -109,8 +109,7 @@ class FlomClientTest {
     /** The original FLoM server closes the connection if a message has 512 bytes or more. */
     @ParameterizedTest
     @CsvSource({"180, 511, true", "181, 445, false"})
-    void omitsTraceparentWhenMessageWouldBeTooLong(int letters, int bytes, boolean isTold)
-            throws InterruptedException {
+    void omitsTraceparentWhenMessageWouldBeTooLong(int letters, int bytes, boolean isTold) throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client =
                         new FlomClient(settings(server).traceparent(() -> TRACE).build())) {

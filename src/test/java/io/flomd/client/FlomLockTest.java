@@ -178,7 +178,8 @@ class FlomLockTest extends ClientFixture {
         try (HeldLock held = client.acquire(request.waitingForever());
                 FlomClient other = client()) {
             assertThat(held.isHeld()).isTrue();
-            assertThatThrownBy(() -> client.acquire(request)).hasMessageContaining("this client already holds the lock");
+            assertThatThrownBy(() -> client.acquire(request))
+                    .hasMessageContaining("this client already holds the lock");
             assertThatThrownBy(() -> client.acquire(LockRequest.of("/a/b").waitingAtMost(Duration.ofMillis(20))))
                     .hasMessageContaining("this client already holds the lock");
             assertThatThrownBy(() -> other.acquire(request)).hasMessageNotContaining("itself");

@@ -48,7 +48,9 @@ class LockRequestTest {
     @Test
     void rejectsElementThatIsNotInResourceSet() {
         assertRefused(() -> PLAIN.withElement("blue"), "resource 'red.green' has no element 'blue'");
-        assertRefused(() -> LockRequest.ofText("red").withElement("red"), "the resource must be a set that contains the element");
+        assertRefused(
+                () -> LockRequest.ofText("red").withElement("red"),
+                "the resource must be a set that contains the element");
         assertRefused(() -> PLAIN.withQuantity(2).withElement("red"), "quantity 2 is not allowed");
         assertRefused(() -> PLAIN.withElement("red").withQuantity(2), "quantity 2 is not allowed");
     }

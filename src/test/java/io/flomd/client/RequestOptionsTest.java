@@ -103,9 +103,8 @@ class RequestOptionsTest extends ClientFixture {
                             new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", old.port())))) {
                 assertThatThrownBy(() -> client.acquire(DEPLOY.withReason(reason)))
                         .isInstanceOf(LockNotAcquiredException.class)
-                        .hasMessageContaining(
-                                "it runs an earlier release that does not support the options of this"
-                                        + " request, or its access rules deny this client the lock");
+                        .hasMessageContaining("it runs an earlier release that does not support the options of this"
+                                + " request, or its access rules deny this client the lock");
                 assertThat(old.received())
                         .hasSize(1)
                         .allSatisfy(message -> assertThat(message.getBytes(StandardCharsets.UTF_8))

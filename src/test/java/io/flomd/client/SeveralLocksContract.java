@@ -120,7 +120,9 @@ abstract class SeveralLocksContract extends ClientFixture {
         lock.onLost(losses::add);
         revoke(A);
         await().atMost(LIMIT).until(() -> !losses.isEmpty());
-        assertThat(losses.get(0).detail()).startsWith("caused by resource 'a': ").endsWith(": a test says so");
+        assertThat(losses.get(0).detail())
+                .startsWith("caused by resource 'a': ")
+                .endsWith(": a test says so");
         assertThat(lock.isHeld()).isFalse();
         // Lock B stays held although lock A is lost, because the work that B protects may still be running.
         assertThat(client(false).tryAcquire(B.notWaiting())).isEmpty();

@@ -133,8 +133,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     void rejectsCompoundRequestThatExceedsMessageSizeLimit() {
         LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keepFor(Duration.ofMinutes(1));
 
-        assertRefused(
-                () -> client(true).acquireUninterruptibly(large), "at most 16 locks and a size of 3000 bytes");
+        assertRefused(() -> client(true).acquireUninterruptibly(large), "at most 16 locks and a size of 3000 bytes");
     }
 
     @Test

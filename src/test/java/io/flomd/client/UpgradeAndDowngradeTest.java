@@ -45,7 +45,8 @@ class UpgradeAndDowngradeTest extends ClientFixture {
         assertThat(lock.parts()).extracting(HeldLock::mode).containsExactly(LockMode.CR, LockMode.CR, LockMode.EX);
         client(false)
                 .acquire(READ.and(LockRequest.of("a").withMode(LockMode.PW)).notWaiting());
-        assertThatThrownBy(() -> lock.downgrade(LockMode.PR)).hasMessageEndingWith("is not weaker than the current mode CR");
+        assertThatThrownBy(() -> lock.downgrade(LockMode.PR))
+                .hasMessageEndingWith("is not weaker than the current mode CR");
     }
 
     @ParameterizedTest

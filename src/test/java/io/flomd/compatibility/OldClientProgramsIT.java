@@ -47,8 +47,7 @@ class OldClientProgramsIT {
 
     @ParameterizedTest
     @MethodSource("programs")
-    void programBuiltForOldReleaseStillWorks(Program program)
-            throws IOException, InterruptedException {
+    void programBuiltForOldReleaseStillWorks(Program program) throws IOException, InterruptedException {
         try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100))) {
             Process process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")

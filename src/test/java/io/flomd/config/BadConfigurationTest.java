@@ -206,7 +206,8 @@ class BadConfigurationTest {
     void listsValidKeysWhenAKeyIsUnknown(CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--flom.daemon.unicast-prot=1")).isNotNull();
         assertThat(output)
-                .contains("Valid settings: flom.daemon.unicast-address, flom.daemon.unicast-port, flom.daemon.multicast-");
+                .contains(
+                        "Valid settings: flom.daemon.unicast-address, flom.daemon.unicast-port, flom.daemon.multicast-");
     }
 
     @ParameterizedTest
@@ -221,9 +222,7 @@ class BadConfigurationTest {
             })
     void hidesValueOfMisspelledSecretKey(String key, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run("--" + key + "=hard-to-guess-0815")).isNotNull();
-        assertThat(output)
-                .contains(key + " = (not shown): unknown setting (")
-                .doesNotContain("hard-to-guess");
+        assertThat(output).contains(key + " = (not shown): unknown setting (").doesNotContain("hard-to-guess");
     }
 
     @ParameterizedTest

@@ -63,7 +63,8 @@ class BlockedLogOutputIT {
 
             // Once the pipe is read again, the server logs that it has dropped lines.
             String line = log.readLine();
-            while (!line.contains("log lines were dropped: the output cannot keep up (flom.logging.max-queued-lines)")) {
+            while (!line.contains(
+                    "log lines were dropped: the output cannot keep up (flom.logging.max-queued-lines)")) {
                 line = log.readLine();
                 assertThat(line).isNotNull();
             }

@@ -91,7 +91,9 @@ class ServerTlsTest {
         Files.move(broken, files.certificate(), StandardCopyOption.ATOMIC_MOVE);
         await().atMost(PATIENCE).until(() -> reloads("failed") == 1);
         assertThat(shown.context()).isSameAs(first);
-        assertThat(output).contains("keeping the old one").contains(files.certificate() + " contains no PEM certificate");
+        assertThat(output)
+                .contains("keeping the old one")
+                .contains(files.certificate() + " contains no PEM certificate");
 
         Files.delete(files.certificate());
         await().atMost(PATIENCE).until(() -> reloads("failed") == 2);

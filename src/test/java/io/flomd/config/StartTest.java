@@ -309,7 +309,8 @@ class StartTest {
         "key-store, missing.p12, Could not load store from 'missing.p12'",
         "bundle, missing, SSL bundle name 'missing' cannot be found",
     })
-    void explainsStartupFailureWhenHttpsCertificateOrKeyIsMissing(String key, String value, String why, CapturedOutput output) {
+    void explainsStartupFailureWhenHttpsCertificateOrKeyIsMissing(
+            String key, String value, String why, CapturedOutput output) {
         assertThatThrownBy(() -> start("--server.ssl." + key + "=" + value)).isNotNull();
         assertThat(output)
                 .contains("cannot set up HTTPS: ")
@@ -343,8 +344,7 @@ class StartTest {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "server.port=9000", "-Dserver.port=9000")) {
             awaitLog(context);
             assertThat(output)
-                    .contains(
-                            "server.port=9000 on the command line has no effect: write settings as --key=value")
+                    .contains("server.port=9000 on the command line has no effect: write settings as --key=value")
                     .contains("-Dserver.port=9000 on the command line has no effect");
         }
     }

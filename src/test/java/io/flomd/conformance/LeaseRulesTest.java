@@ -183,8 +183,7 @@ class LeaseRulesTest extends ServerUnderTest {
         assertThat(peer.say(Peer.lease("short", TTL))).isEqualTo(INVALID_OPTION + " bad-value");
         assertThat(peer.say(Peer.lease(secret("a358"), "ttl=999"))).isEqualTo(INVALID_OPTION + " bad-value");
         assertThat(peer.lastLeaseReply().reason())
-                .isEqualTo(
-                        "ttl=999 is not allowed; expected 0, or 1000 to 86400000 ms (flom.lease.min-ttl, max-ttl)");
+                .isEqualTo("ttl=999 is not allowed; expected 0, or 1000 to 86400000 ms (flom.lease.min-ttl, max-ttl)");
         assertThat(peer.say(Peer.lease(secret("a358"), TTL))).isEqualTo(OK + " opened");
         assertThat(peer.say(lock(1, "a358", "mode=5 wait=1 create=0"))).isEqualTo(INVALID_OPTION + " bad-value 1");
         assertThat(peer.say(lock(1, "no-name", Peer.EX))).isEqualTo(INVALID_NAME + " refused 1");

@@ -36,8 +36,9 @@ final class FlomdServer implements AutoCloseable {
         RunningProcess process = launch(host, port, settings);
         if (!Arrays.asList(settings).contains("flom.discovery.enabled=false")) {
             process.await(
-                    "that it answers discovery", START_LIMIT, line -> line.contains("Discovery is listening on UDP"
-                            + " port"));
+                    "that it answers discovery",
+                    START_LIMIT,
+                    line -> line.contains("Discovery is listening on UDP" + " port"));
         }
         await("flomd listens on " + port).atMost(START_LIMIT).until(() -> {
             assertThat(process.text()).doesNotContain("APPLICATION FAILED");

@@ -108,8 +108,7 @@ class RemovedNodeIT {
         nodes.stop(removed);
         FileSystemUtils.deleteRecursively(root.resolve(removed));
         nodes.start(removed);
-        awaits().until(() ->
-                nodes.curl(removed, "/actuator/health/readiness").contains("an administrator must add"));
+        awaits().until(() -> nodes.curl(removed, "/actuator/health/readiness").contains("an administrator must add"));
         assertThat(operate(
                         at, "PUT", "/members/" + removed + "?reason=back&address=" + ClusterNodes.logAddress(removed)))
                 .contains("\"name\":\"" + removed);

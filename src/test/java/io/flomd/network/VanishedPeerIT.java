@@ -44,8 +44,7 @@ class VanishedPeerIT {
      */
     @ParameterizedTest(name = "time {0} s, intvl {1} s, probes {2}, {3}")
     @CsvSource({"5, 1, 3, epoll", "2, 1, 2, epoll", "3, 2, 4, epoll", "5, 1, 3, io_uring"})
-    void freesLocksOfUnreachableHolderWithinTcpKeepaliveTimeout(
-            int time, int interval, int probes, String transport) {
+    void freesLocksOfUnreachableHolderWithinTcpKeepaliveTimeout(int time, int interval, int probes, String transport) {
         if (transport.equals("io_uring")) {
             SystemRequirements.requireIoUring();
         }

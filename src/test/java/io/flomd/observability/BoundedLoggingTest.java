@@ -130,7 +130,8 @@ class BoundedLoggingTest {
             await().atMost(Duration.ofMillis(LIMIT_MILLIS)).until(() -> output.lines.size() == 12);
             assertThat(output.lines.get(10)).endsWith("queued 9");
             assertThat(output.lines.get(11))
-                    .endsWith("WARN 2 log lines were dropped: the output cannot keep up (flom.logging.max-queued-lines)");
+                    .endsWith(
+                            "WARN 2 log lines were dropped: the output cannot keep up (flom.logging.max-queued-lines)");
         }
     }
 

@@ -120,8 +120,8 @@ class ClusterRecoveryTest {
             nodes.requestRecovery("n1");
             UUID recovered = nodes.start("n1").disk().cluster();
             nodes.requestRecovery("n2");
-            assertThatThrownBy(() -> nodes.start("n2")).hasMessageContaining("is running in another cluster, "
-                    + recovered);
+            assertThatThrownBy(() -> nodes.start("n2"))
+                    .hasMessageContaining("is running in another cluster, " + recovered);
         }
     }
 

@@ -242,8 +242,8 @@ class DamagedNodeTest {
             FileSystemUtils.copyRecursively(copy, root.resolve(restored));
             nodes.start(restored);
             await().atMost(2, TimeUnit.MINUTES).until(() -> !nodes.fatalErrors.isEmpty());
-            assertThat(nodes.fatalErrors.get(0)).contains("it is an outdated copy: the other nodes know that "
-                    + restored);
+            assertThat(nodes.fatalErrors.get(0))
+                    .contains("it is an outdated copy: the other nodes know that " + restored);
             nodes.stop(restored);
             assertThatThrownBy(() -> nodes.start(restored))
                     .hasMessageContaining("it is an outdated copy")

@@ -120,9 +120,8 @@ class MembershipChangesTest {
                                 joinAndLoseDisk));
                 TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n4", lost.address()))
-                    .hasMessage(
-                            "n4=" + lost.address() + " became unreachable while receiving the log; start it and try"
-                                    + " again");
+                    .hasMessage("n4=" + lost.address() + " became unreachable while receiving the log; start it and try"
+                            + " again");
 
             nodes.commit("after");
             nodes.log(nodes.leader()).remove(nodes.follower(), "a test");
@@ -178,8 +177,8 @@ class MembershipChangesTest {
 
             answer.set(new NodeHandshake(empty, 0, new NodeSettings.Release("old", 1), List.of(), true, -1, ""));
             assertThatThrownBy(() -> leader.add("n2", stub.address()))
-                    .hasMessageContaining("runs flomd old, which supports levels up to 1, but the cluster is at level"
-                            + " 2");
+                    .hasMessageContaining(
+                            "runs flomd old, which supports levels up to 1, but the cluster is at level" + " 2");
 
             NodeRecord copyOfLeader =
                     NodeRecord.of(Files.readAllBytes(nodes.disk("n1").resolve("node")));

@@ -58,10 +58,9 @@ class MembershipManagerTest {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
-                    .hasMessage(
-                            "flom.cluster.members of n1 lists only that node, so with an empty disk it could"
-                                    + " bootstrap a second cluster;"
-                                    + " give it the new list, restart it, and try again");
+                    .hasMessage("flom.cluster.members of n1 lists only that node, so with an empty disk it could"
+                            + " bootstrap a second cluster;"
+                            + " give it the new list, restart it, and try again");
 
             grow(nodes);
             assertThat(nodes.log(nodes.leader()).status().members())

@@ -48,8 +48,8 @@ class RatisLogTest {
             nodes.stop("n3");
             nodes.await(
                     "n1 to notice",
-                    () -> String.valueOf(nodes.log("n1").problem()).startsWith("the cluster has no leader: a"
-                            + " majority"));
+                    () -> String.valueOf(nodes.log("n1").problem())
+                            .startsWith("the cluster has no leader: a" + " majority"));
         }
     }
 

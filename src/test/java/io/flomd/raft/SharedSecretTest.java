@@ -60,7 +60,9 @@ class SharedSecretTest {
         NodeIdentity member = SharedSecret.identity("n1", SECRET);
         NodeIdentity stranger = SharedSecret.identity("n7\nforged line", SECRET + "!");
         assertThatThrownBy(() -> member.trust().checkClientTrusted(chain(stranger), "EC"));
-        assertThat(output.getAll()).contains("another node has a different secret").doesNotContain("forged line");
+        assertThat(output.getAll())
+                .contains("another node has a different secret")
+                .doesNotContain("forged line");
     }
 
     @Test

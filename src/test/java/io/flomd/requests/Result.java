@@ -54,7 +54,8 @@ record Result(Set<String> states, String text) {
             return of(message, "refused NOT_COVERED");
         } else if (message.contains("the wait timed out")) {
             return of(message, "refused TIMED_OUT");
-        } else if (message.matches("(?s).*refused by server \\S+ (the lock .* has ended|its parent lock is no longer held|repair-|job-).*")) {
+        } else if (message.matches(
+                "(?s).*refused by server \\S+ (the lock .* has ended|its parent lock is no longer held|repair-|job-).*")) {
             // If an operator has revoked the parent lock, the message contains only the operator's reason.
             return of(message, "refused PARENT_ENDED");
         } else if (message.contains("has removed the request from the queue")) {

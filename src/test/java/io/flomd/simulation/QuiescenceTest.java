@@ -1,6 +1,5 @@
 package io.flomd.simulation;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.table.LockLimits;
@@ -8,6 +7,7 @@ import io.flomd.table.LockTable;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -94,7 +94,8 @@ class QuiescenceTest implements LogWitness {
         int[] quiescentVictims = new int[1];
         Seeds.checkEach(
                 48,
-                random -> quiescentVictims[0] += withRandomFeatures(random).run().quiescentVictims());
+                random ->
+                        quiescentVictims[0] += withRandomFeatures(random).run().quiescentVictims());
 
         assertThat(quiescentVictims[0]).isPositive();
     }

@@ -594,7 +594,9 @@ class LockedTest {
             @Locked("/orders/#idle")
             public void change(String id) {}
         }
-        assertRefused(Text.class, "name '/orders/#id' has #id as literal text, which is the same for every call; write #{#id}");
+        assertRefused(
+                Text.class,
+                "name '/orders/#id' has #id as literal text, which is the same for every call; write #{#id}");
         assertThat(new LockedMethods(beans).find(Number.class.getDeclaredMethods()[0], Number.class))
                 .isNotNull();
     }

@@ -289,8 +289,8 @@ class AcquireOptionsTest {
     @Test
     void rejectsOptionsOutsideTheirLimits() {
         assertThat(priority(AcquireOptions.MAX_PRIORITY).priority()).isEqualTo(9);
-        assertThatThrownBy(() -> priority(AcquireOptions.MAX_PRIORITY + 1)).hasMessage("priority 10 is not between 0"
-                + " and 9");
+        assertThatThrownBy(() -> priority(AcquireOptions.MAX_PRIORITY + 1))
+                .hasMessage("priority 10 is not between 0" + " and 9");
         assertThatThrownBy(() -> priority(-1)).hasMessage("priority -1 is not between 0 and 9");
         String longest = "x".repeat(AcquireOptions.MAX_LABEL_LENGTH);
         assertThat(new AcquireOptions(0, longest, longest, null, false).group()).isEqualTo(longest);

@@ -39,11 +39,12 @@ final class ClientFilter {
      * part must begin with the search text. If the search text ends with a space, the part must match exactly.
      */
     private static Condition condition(String name, Function<ClientProgram, @Nullable String> part) {
-        return condition(name, name + " begins with this text; add a trailing space for an exact match", (client, text) -> {
-            ClientProgram program = ClientProgram.of(client.process());
-            String value = program == null ? null : part.apply(program);
-            return value != null && (value + " ").startsWith(text);
-        });
+        return condition(
+                name, name + " begins with this text; add a trailing space for an exact match", (client, text) -> {
+                    ClientProgram program = ClientProgram.of(client.process());
+                    String value = program == null ? null : part.apply(program);
+                    return value != null && (value + " ").startsWith(text);
+                });
     }
 
     /** Returns a filter for the conditions in the request, or null if the request has none. */

@@ -34,8 +34,8 @@ final class ResourceFilter {
             ApiParameter.text("contains", "Only names that contain this text, and trees that contain such a path");
     static final ApiParameter<Boolean> WAITING = ApiParameter.choice(
             "waiting", "Only resources with waiting requests; if false, only those without", List.of(true, false));
-    static final ApiParameter<Long> HELD_LONGER =
-            ApiParameter.number("heldLongerThanMillis", "Only resources that have been held longer than this", 0, MAX_MILLIS);
+    static final ApiParameter<Long> HELD_LONGER = ApiParameter.number(
+            "heldLongerThanMillis", "Only resources that have been held longer than this", 0, MAX_MILLIS);
     static final ApiParameter<Long> WAITING_LONGER = ApiParameter.number(
             "waitingLongerThanMillis", "Only resources with a request that has waited longer than this", 0, MAX_MILLIS);
     static final ApiParameter<?>[] PARAMETERS = {TYPE, PREFIX, CONTAINS, WAITING, HELD_LONGER, WAITING_LONGER};

@@ -64,10 +64,7 @@ record ResourceHandlers(LockEngine engine, EngineClock clock, Journal journal, O
                         "/resource",
                         "findResource",
                         "Same as getResource, for clients behind a proxy that decodes the slashes of a path")),
-                ApiRoute.get(
-                                "/timeline",
-                                "getTimeline",
-                                "Completed waits and holds of a resource, with their clients")
+                ApiRoute.get("/timeline", "getTimeline", "Completed waits and holds of a resource, with their clients")
                         .role(Role.READER)
                         .takes(ResourceFilter.NAME, LIMIT)
                         .answers(ConsoleModel.Timeline.class, this::timeline));

@@ -36,10 +36,7 @@ record ServiceHandlers(
 
     List<ApiRoute> routes() {
         return List.of(
-                ApiRoute.get(
-                                "/info",
-                                "getInfo",
-                                "Server state, lock counts, and the caller's permissions")
+                ApiRoute.get("/info", "getInfo", "Server state, lock counts, and the caller's permissions")
                         .answers(ApiModel.Info.class, request -> info(request.caller())),
                 ApiRoute.get(
                                 "/graph",

@@ -157,7 +157,8 @@ public record CredentialFilter(
         if (why instanceof AuthenticationServiceException) {
             LOG.warn("the identity provider cannot verify a token: {}", why.getMessage());
             return ApiProblem.of(
-                    ProblemType.NO_IDENTITY_PROVIDER, "the identity provider cannot currently verify the token; try again");
+                    ProblemType.NO_IDENTITY_PROVIDER,
+                    "the identity provider cannot currently verify the token; try again");
         }
         listener.accept(HttpEvent.WRONG_TOKEN);
         return ApiProblem.of(ProblemType.WRONG_TOKEN, "the token is unknown or not currently valid");

@@ -126,9 +126,7 @@ class TokensTest {
                         .join())
                 .containsExactly(Role.OPERATOR);
         assertThat(output)
-                .contains(
-                        "the reader token is enclosed in quotes",
-                        "the operator token is enclosed in quotes")
+                .contains("the reader token is enclosed in quotes", "the operator token is enclosed in quotes")
                 .doesNotContain(FIRST);
     }
 
