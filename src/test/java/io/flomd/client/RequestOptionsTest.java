@@ -125,6 +125,6 @@ class RequestOptionsTest extends ClientFixture {
         HeldLock five = client(hasLease).acquire(LockRequest.of("licences[5]"));
         assertThat(five.warning()).isNull();
         HeldLock four = client(hasLease).acquire(LockRequest.of("licences[4]"));
-        assertThat(four.warning()).contains("'licences[5]' is held, too");
+        assertThat(four.warning()).contains("'licences[5]' is also in use");
     }
 }

@@ -47,9 +47,9 @@ class DamagedNodeStartupIT {
         Path snapshot = meta.resolveSibling("../sm/snapshot.1_1000000").normalize();
 
         Files.writeString(snapshot, "flomsnp\u0002");
-        assertRefused(settings, snapshot + " is a snapshot of a later release, in version 2 of the format");
+        assertRefused(settings, snapshot + " was written by a later release in snapshot format version 2");
         Files.writeString(snapshot, "flomsnp\u0001");
-        assertRefused(settings, snapshot + " is damaged at offset 0: it ends within its first bytes");
+        assertRefused(settings, snapshot + " is damaged at offset 0: the header is truncated");
         Files.delete(snapshot);
         Files.writeString(meta, "nothing=1\n");
         assertRefused(settings, "cannot be opened: java.io.IOException: 'term' not found");

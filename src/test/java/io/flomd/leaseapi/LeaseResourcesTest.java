@@ -78,7 +78,7 @@ class LeaseResourcesTest {
     @Test
     void warnsWhenTwoResourceSetsOverlap() {
         put("cam1.cam2.cam3", "kind=set");
-        assertThat(warning(put("cam1.cam2.cam3.cam4", ""))).contains("is a set of 4", "is another pool");
+        assertThat(warning(put("cam1.cam2.cam3.cam4", ""))).contains("is a set of 4", "is a separate pool");
     }
 
     @Test
@@ -94,7 +94,7 @@ class LeaseResourcesTest {
                 .isEmpty();
         assertThat(put("teams/red[3]", "kind=semaphore").status()).isEqualTo(409);
         assertThat(put("teams-red[3]", "kind=semaphore").status()).isEqualTo(200);
-        assertThat(warning(put("teams/red[4]", "kind=semaphore"))).contains("is another pool");
+        assertThat(warning(put("teams/red[4]", "kind=semaphore"))).contains("is a separate pool");
     }
 
     @Test

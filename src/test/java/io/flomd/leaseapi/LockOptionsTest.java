@@ -106,7 +106,7 @@ class LockOptionsTest {
     void warnsWhenSemaphoreIsAlreadyHeldWithDifferentPermitCount() {
         assertThat(put(anna, "resource=licences[3]").body().has("warning")).isFalse();
         assertThat(put(ben, "resource=licences[2]").body().get("warning").asString())
-                .contains("'licences[3]' is held, too");
+                .contains("'licences[3]' is also in use");
     }
 
     @Test
@@ -126,7 +126,7 @@ class LockOptionsTest {
             for (String form : new String[] {"resource=/old&reason=x", "resource=/old&resource=/older"}) {
                 Answer refused = put(anna, form);
                 assertThat(refused.status()).isEqualTo(503);
-                assertThat(refused.body().get("detail").asString()).isEqualTo("an upgrade is under way");
+                assertThat(refused.body().get("detail").asString()).isEqualTo("an upgrade is in progress");
             }
             assertThat(put(anna, "resource=/old").status()).isEqualTo(200);
         } finally {

@@ -303,7 +303,7 @@ class SeveralLocksTest {
         Answer child = put(ben, 1, "resource=/a/b&under=" + token);
 
         assertThat(child.status()).isEqualTo(503);
-        assertThat(child.body().get("detail").asString()).contains("an upgrade is under way");
+        assertThat(child.body().get("detail").asString()).contains("an upgrade is in progress");
     }
 
     @Test

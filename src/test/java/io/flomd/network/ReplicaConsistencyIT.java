@@ -175,7 +175,7 @@ class ReplicaConsistencyIT {
         awaits("the fault").until(() -> !changed().isEmpty());
         String other = changed().get(0);
         assertThat(nodes.awaitEnd(other)).as(() -> nodes.log(other)).isEqualTo(FATAL_ERROR_STATUS);
-        assertThat(nodes.log(other)).contains("this node cannot go on, because its lock table differs");
+        assertThat(nodes.log(other)).contains("this node cannot continue, because its lock table differs");
         nodes.start(other);
         assertThat(nodes.awaitEnd(other)).as(() -> nodes.log(other)).isNotZero();
         assertThat(nodes.log(other)).contains("this node has stopped, because its lock table differs");

@@ -34,7 +34,7 @@ public final class TrackingEngine extends EngineDecorator {
 
     @Override
     public @Nullable String whyUnsupported(AcquireRequest request) {
-        return isOld && request.needsLevel3() ? "an upgrade is under way" : engine.whyUnsupported(request);
+        return isOld && request.needsLevel3() ? "an upgrade is in progress" : engine.whyUnsupported(request);
     }
 
     @Override
