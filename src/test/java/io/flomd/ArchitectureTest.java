@@ -100,7 +100,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyKindOfRuleIsTestedAgainstCodeThatViolatesIt() {
+    void everyKindOfArchitectureRuleHasAFailingExample() {
         List<String> unseen = new ArchitectureRules(TANGLED)
                 .all().keySet().stream()
                         .filter(rule -> !VIOLATIONS.containsKey(rule))

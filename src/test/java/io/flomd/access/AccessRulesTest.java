@@ -152,7 +152,7 @@ class AccessRulesTest {
                     allow resource=red|green   ; red.blue       ; false
                     allow resource=red.*       ; red.blue       ; true
                     """)
-    void allowRuleDoesNotApplyWhenItMatchesOnlyPartOfPathOrResourceSet(String rule, String name, boolean allowed) {
+    void allowRuleMustCoverWholeRequestedResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule, "deny"))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())

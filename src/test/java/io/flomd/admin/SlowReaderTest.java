@@ -95,7 +95,7 @@ class SlowReaderTest {
 
     /** Short tasks matter because the worker pauses between tasks to leave CPU time for lock clients. */
     @Test
-    void splitsLongLockListingIntoShortWorkerTasks() throws IOException {
+    void buildsLongLockListInSmallChunks() throws IOException {
         assertThat(answer("/locks").contains("]}")).isTrue();
         assertThat(locks.claims.get()).isEqualTo(RESOURCES);
         assertThat(maxPerTask).hasPositiveValue().hasValueLessThan(RESOURCES / 100);

@@ -39,7 +39,7 @@ class ChartUpgradesTest {
             StatefulSet | flomd |                               | fullnameOverride: locks
             StatefulSet | locks |                               | {}
             """)
-    void rejectsUpgradeThatWouldLeaveOldDeploymentOrStatefulSetRunning(
+    void rejectsUpgradeThatWouldLeaveOldWorkloadRunning(
             String kind, String name, String spec, String values) {
         assertThatThrownBy(() -> Chart.renderValues(withOld(kind, name, RELEASE_LABELS, spec, values)))
                 .hasMessageContaining("the %s %s of this release already exists", kind, name)
@@ -101,7 +101,7 @@ class ChartUpgradesTest {
     }
 
     @Test
-    void allowsUpgradeWhenHelmReleaseAlsoContainsServerFromAnotherSubchart() {
+    void upgradeCheckIgnoresServersOfOtherSubcharts() {
         String other = RELEASE_LABELS.replace("flomd-0.1.0", "reports-0.1.0");
         assertThat(Chart.renderValues(withOld("StatefulSet", "flomd-reports", other, "", "{}"))
                         .plain())

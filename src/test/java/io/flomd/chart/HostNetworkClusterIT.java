@@ -89,7 +89,7 @@ class HostNetworkClusterIT {
     }
 
     @Test
-    void nextClientGetsLockFromAnotherNodeAfterServerHostFails() {
+    void lockBecomesAvailableAgainAfterServerHostFails() {
         lock("/backup", "sh", "-c", "echo got it; sleep 300");
         String connections = clients.run("ss", "-Htn", "state", "established", "dport", "=", ":" + PORT);
         Matcher server = Pattern.compile("(10\\.77\\.0\\.[123])]?:" + PORT).matcher(connections);

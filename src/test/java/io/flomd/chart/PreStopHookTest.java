@@ -110,7 +110,7 @@ class PreStopHookTest {
      * node's lease expires.
      */
     @Test
-    void delaysShutdownWhenPeerPodIsDownButClusterHasNotNoticedYet() throws Exception {
+    void delaysShutdownWhenAnotherPodHasJustGoneDown() throws Exception {
         show(1, 3, 3, 1);
         start(3600);
         await().atMost(Duration.ofMinutes(1)).until(() -> scrapes.get() > 0);

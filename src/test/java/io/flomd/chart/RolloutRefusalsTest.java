@@ -54,7 +54,7 @@ class RolloutRefusalsTest {
     }
 
     @Test
-    void refusesToSwitchBackToRollingUpdatesWhenThatWouldBreakQuorum() {
+    void refusesUpdateStrategyChangeThatWouldBreakQuorum() {
         String checksum = checksum(upgrade("uRR", 3, "updateStrategy: {type: OnDelete}", ""));
         assertThatThrownBy(() -> upgrade("uRR", 3, "", checksum)).hasMessageContaining("would stop flomd-2");
     }

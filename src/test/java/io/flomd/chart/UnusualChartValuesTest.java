@@ -27,7 +27,7 @@ class UnusualChartValuesTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void valueWithSpecialCharactersIsRenderedOrCleanlyRejected(ChartValue value) {
+    void specialCharactersInChartValueNeverProduceBrokenYaml(ChartValue value) {
         assertRenderedOrRefused(value, "a: \"#{ 'b");
     }
 

@@ -247,7 +247,7 @@ class CommandLineTest {
     }
 
     @Test
-    void warnsWhenRequestedPermitCountIsNegativeButNotWhenItIsZero() {
+    void warnsAboutNegativePermitCount() {
         CommandRun run = CommandRun.of("-V", "-r", "n[9]", "-q", "-3").asTheOriginal();
         assertThat(run.err())
                 .isEqualTo(

@@ -55,7 +55,7 @@ class CommandsInContainersIT {
     }
 
     @Test
-    void flomAsContainerInitProcessLetsCommandsFinishUnlessSignalled() throws Exception {
+    void runsCommandsCorrectlyAsInitProcessOfContainer() throws Exception {
         SystemRequirements.requireNamespaces("unshare", "dash", "bash", "busybox");
         Files.copy(Path.of("target", "flom.jar"), dir.resolve("flom.jar"));
         RunningProcess archive = RunningProcess.start(

@@ -142,7 +142,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void commandKeepsRunningAfterSignalThatFlomWasToldToIgnore() throws Exception {
+    void ignoredSignalDoesNotStopCommand() throws Exception {
         Path child = dir.resolve("child");
         Path go = dir.resolve("go");
         FlomProcess flom = flom(

@@ -462,7 +462,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void releasesLockWhenLeaseKeyCannotBePrintedBecauseStdoutIsClosed() throws Exception {
+    void releasesLockWhenLeaseKeyCannotBePrinted() throws Exception {
         server.close();
         server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         script = new FlomScript(dir, server.address().getPort());

@@ -162,7 +162,7 @@ class HostTokenTest {
     }
 
     @Test
-    void serverDeletesItsOwnTokenFileOnShutdownButNotThatOfAnotherServer() {
+    void serverDeletesOnlyItsOwnTokenFileOnShutdown() {
         Path other = home.resolve("run");
         try (ConfigurableApplicationContext second = start(other.toString())) {
             String secondPort = second.getEnvironment().getRequiredProperty("local.server.port");

@@ -163,7 +163,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void terminatesJustStartedCommandWhenJvmHoldingItsLockIsKilled() throws Exception {
+    void terminatesCommandWhenFlomIsKilledRightAfterStartingIt() throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());
         // The command first kills the JVM that holds its lock. That JVM is the first child of the flom script.
         String killer = script(

@@ -117,7 +117,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void commandKeepsRunningAfterLockExpiresIfConfiguredToContinue() throws Exception {
+    void canBeConfiguredToKeepCommandRunningAfterLockExpires() throws Exception {
         Path passedOn = dir.resolve("passed-on");
         String patient = "while ! [ -e " + passedOn + " ]; do sleep 0.02; done; exit 4";
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -136,7 +136,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void lockAcquiredWithTakeOptionCanBeReleasedLaterWithPrintedKey() {
+    void takeOptionPrintsKeyForReleasingLockLater() {
         CommandRun first = flom("-r", "/deploy", "--take");
         assertThat(first.exitStatus()).isZero();
         assertThat(first.err()).isEmpty();
@@ -158,13 +158,13 @@ class LeasedCommandTest {
     }
 
     @Test
-    void lockAcquiredWithTakeOptionExpiresAfterGivenDuration() {
+    void takeOptionHoldsLockOnlyForGivenDuration() {
         assertThat(flom("-r", "/deploy", "--take=1s").exitStatus()).isZero();
         await().until(() -> isFree("/deploy"));
     }
 
     @Test
-    void acquiringWithTakeOptionFailsWhenLockIsAlreadyHeld() {
+    void acquiringLeasedLockFailsWhenItIsAlreadyHeld() {
         assertThat(flom("-r", "/deploy", "--take").exitStatus()).isZero();
         CommandRun busy = flom("-r", "/deploy", "-o", "0", "--take");
         assertThat(busy.asTheOriginal())

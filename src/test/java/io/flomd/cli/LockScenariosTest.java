@@ -283,7 +283,7 @@ class LockScenariosTest {
 
     /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
-    void nestedCommandCanUseLockThatOuterCommandAcquiredByForce() throws Exception {
+    void nestedCommandCanReuseForciblyAcquiredLock() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -348,20 +348,20 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsForcedTakeoverCombinedWithOptionNotToCreateResource() {
+    void rejectsTakeoverWhenResourceCreationIsDisabled() {
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
                         .err())
                 .endsWith("a takeover always creates the resource if it does not exist\n");
     }
 
     @Test
-    void takesLockWithoutParentWhenFlomUnderVariableIsEmpty() {
+    void ignoresEmptyEnvironmentVariableForParentLock() {
         assertThat(flom(Map.of("FLOM_UNDER", ""), "--show-url=http://127.0.0.1:1", "-r", "/plain", "--", "true"))
                 .isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void canRunWithoutLockWhenServerIsDownEvenIfEnvironmentNamesParentLock() {
+    void nestedCommandCanRunWithoutLockWhenServerIsDown() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
         CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
         assertThat(run.exitStatus()).isZero();
@@ -567,7 +567,7 @@ class LockScenariosTest {
 
     /** If a takeover gets no answer, the service may still have granted the lock, so the client must release it. */
     @Test
-    void sendsReleaseWhenRequestToTakeOverLockGetsNoAnswer() throws Exception {
+    void sendsReleaseAfterUnansweredTakeoverRequest() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -603,7 +603,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void javaClientTakesChildLockAndSecondClientExtendsItsLease() throws Exception {
+    void javaClientSupportsChildLocksAndLeaseHandover() throws Exception {
         String key;
         try (FlomClient client = client()) {
             HeldLock stage = client.acquire(LockRequest.ofText("/program"));

@@ -115,7 +115,7 @@ class NameHintsTest {
         "emulator-5554.emulator-5556, emulator5554.emulator5556",
         "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
     })
-    void warnsWhenNameLooksLikeResourceSetButContainsHyphenOrUnderscore(String name, String set) {
+    void warnsThatSetElementsCannotContainHyphensOrUnderscores(String name, String set) {
         assertThat(SetHint.of(name))
                 .isEqualTo("flom: '" + name
                         + "' is a single lock, because set elements can contain only letters and digits; -r " + set
@@ -135,7 +135,7 @@ class NameHintsTest {
                 "192.0.2.1",
                 "/emulator-5554.emulator-5556"
             })
-    void doesNotWarnAboutNameThatCannotBeMistakenForSet(String name) {
+    void doesNotWarnAboutUnambiguousResourceName(String name) {
         assertThat(SetHint.of(name)).isNull();
     }
 

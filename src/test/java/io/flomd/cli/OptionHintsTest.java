@@ -76,7 +76,7 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-o3600", "-i3600", "-I3600", "--heartbeat=0"})
-    void doesNotWarnAboutMissingTimeUnitWhenOptionIsOneLetterOrValueIsZero(String option) {
+    void doesNotWarnWhenTimeNeedsNoUnit(String option) {
         assertThat(withoutServer(option).err()).doesNotContain("warning");
     }
 

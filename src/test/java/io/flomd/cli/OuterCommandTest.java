@@ -35,7 +35,7 @@ class OuterCommandTest {
                 "text=$(" + INNER + "); true",
                 INNER + " & wait"
             })
-    void nestedFlomDetectsThatItBlocksTheCommandOfOuterFlom(String command) throws IOException {
+    void nestedFlomDetectsThatOuterFlomIsWaitingForIt(String command) throws IOException {
         assertThat(waiting(command, MARK)).isEqualTo(MARK);
     }
 
@@ -47,7 +47,7 @@ class OuterCommandTest {
                 "(" + INNER + " | cat) & sleep 600 | cat",
                 "(" + INNER + " &)"
             })
-    void ignoresEnclosingFlomWhenNestedFlomRunsInBackground(String command) throws IOException {
+    void doesNotTreatBackgroundFlomAsNestedCommand(String command) throws IOException {
         assertThat(waiting(command, null)).isNull();
     }
 

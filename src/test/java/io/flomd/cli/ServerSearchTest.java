@@ -102,7 +102,7 @@ class ServerSearchTest {
     }
 
     @Test
-    void releaseKeyOptionDoesNotAutoStartServer() {
+    void releasingLockByKeyDoesNotAutoStartServer() {
         String key = "--release-key=" + "k".repeat(22);
         CommandRun atSocket = CommandRun.in(dir, Map.of(), key);
         CommandRun atPort = CommandRun.in(

@@ -81,7 +81,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void saysThatNoLocksAreHeldAndThatNodeIsCutOffFromCluster() throws IOException {
+    void emptyLockListWarnsThatNodeIsCutOffFromCluster() throws IOException {
         assertThat(table("{\"cutOffMillis\":90000,\"resources\":[],\"unknown\":[1]}", 80))
                 .containsExactly(
                         "This node is cut off from its cluster. The list is 1m30s old.",

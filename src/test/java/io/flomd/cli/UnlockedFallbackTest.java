@@ -92,7 +92,7 @@ class UnlockedFallbackTest {
     }
 
     @Test
-    void doesNotRunCommandWithoutLockWhenHttpPortIsDownButLockPortIsUp() {
+    void doesNotFallBackToRunningUnlockedWhenOnlyHttpPortIsDown() {
         try (TestServer server = server();
                 TestClient holder = server.connect()) {
             holder.lock("/job");

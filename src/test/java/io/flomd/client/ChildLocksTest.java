@@ -113,7 +113,7 @@ class ChildLocksTest extends ClientFixture {
      * name directly.
      */
     @Test
-    void childLockConflictsWithLockThatOlderClientTakesOnItsInternalName() throws Exception {
+    void childLocksOfOldAndNewClientsExcludeEachOther() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
@@ -148,7 +148,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void underKeyIfHeldAcceptsPathOutsideParentLockButUnderKeyDoesNot() throws Exception {
+    void pathOutsideParentLockIsAllowedOnlyIfParentIsOptional() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(PROD);
         String key = owner.key().orElseThrow();

@@ -239,7 +239,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void leaseExpiryDoesNotRestartTimeoutOfUnansweredRequest() throws Exception {
+    void requestTimesOutOnScheduleEvenIfLeaseExpiresMeanwhile() throws Exception {
         Duration limit = Duration.ofSeconds(5);
         try (FlomClient client =
                 new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", firstPlace.port()))
@@ -421,7 +421,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void backsOffWhenServerFailsWhileClientIsExtendingLeaseBeforeExit() throws Exception {
+    void backsOffWhenServerDisconnectsDuringLeaseExtension() throws Exception {
         AtomicInteger changes = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override

@@ -65,7 +65,7 @@ class ClientThreadsTest extends ClientFixture {
     }
 
     @Test
-    void heartbeatIsNotMarkedAsRunningWhenItsThreadCannotBeCreated() throws Exception {
+    void heartbeatStaysStoppedWhenThreadCreationFails() throws Exception {
         ClientSettings settings =
                 ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1)).build();
         ConnectionPool pool = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));

@@ -298,7 +298,7 @@ class ClientTlsTest {
 
     /** On a busy machine, the timeout can expire before the client has sent its first byte. */
     @Test
-    void reportsTlsHandshakeTimeoutEvenIfItExpiresBeforeFirstByteIsSent() throws IOException {
+    void reportsHandshakeTimeoutEvenIfTimeoutIsExtremelyShort() throws IOException {
         try (ScriptedServer server = new ScriptedServer(new ScriptedServer.Pause(600_000))) {
             TcpTransport tcp = TcpTransport.connect(
                     new InetSocketAddress("127.0.0.1", server.port()),

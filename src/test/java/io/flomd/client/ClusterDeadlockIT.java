@@ -27,7 +27,7 @@ class ClusterDeadlockIT {
     private Path root;
 
     @Test
-    void breaksDeadlockAcrossNodesByRefusingJustOneOfItsClients() throws Exception {
+    void breaksCrossNodeDeadlockByRefusingOnlyOneClient() throws Exception {
         SystemRequirements.requirePrograms("setsid");
         try (LoopbackNodes nodes = new LoopbackNodes(root)) {
             List<Long> tookMillis = new ArrayList<>();

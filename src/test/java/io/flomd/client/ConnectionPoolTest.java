@@ -120,7 +120,7 @@ class ConnectionPoolTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same", "/tree/branch/leaf", "/tree", "_s_q[1]", "_S_q[1]", "_t_%S#ffffff[1]"})
-    void doesNotShareConnectionWithSequenceTimestampOrConflictingLock(String second) throws Exception {
+    void usesSeparateConnectionWhenLocksCannotShareOne(String second) throws Exception {
         HeldLock plain = acquire("plain");
         HeldLock same = acquire("same");
         HeldLock branch = acquire("/tree/branch");

@@ -66,7 +66,7 @@ class ConnectionTest {
     }
 
     @Test
-    void notifiesCloseListenerOfConnectionThatWasJustTakenFromPool() throws Exception {
+    void keepsCloseListenerWhenThreadsRaceForPooledConnection() throws Exception {
         ConnectionPool idle = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < 2_000; round++) {

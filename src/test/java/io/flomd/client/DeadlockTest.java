@@ -85,7 +85,7 @@ class DeadlockTest extends ClientFixture {
     }
 
     @Test
-    void threadMayWaitForItsOwnLockThatAnotherThreadWillRelease() throws Exception {
+    void reportsNoDeadlockWhenThreadWaitsForItsOwnLock() throws Exception {
         try (FlomClient client = client(false)) {
             HeldLock held = client.acquire(LockRequest.ofText("/tree"));
             CompletableFuture<Void> release = CompletableFuture.runAsync(() -> {

@@ -49,7 +49,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void usesSourceAddressOfDiscoveryReplyThatContainsNoServerAddress() {
+    void usesSenderAddressWhenReplyContainsNoServerAddress() {
         try (ScriptedResponder responder = new ScriptedResponder(List.of(List.of(answer("", 31061))))) {
             assertThat(find(responder, 1, 2000)).isEqualTo(new Found("127.0.0.1", 31061, null));
         }

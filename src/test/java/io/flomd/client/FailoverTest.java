@@ -419,7 +419,7 @@ class FailoverTest {
     }
 
     @Test
-    void tryAcquireRetriesWhenClientSeemsBlockedByItsOwnLostRequest() throws Exception {
+    void tryAcquireRetriesWhenClientSeemsToBlockItselfAfterFailover() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
                 // The client "itself" has the same process description as "client". Its lock therefore looks like a

@@ -316,7 +316,7 @@ class FlomClientTest {
     }
 
     @Test
-    void releaseWaitsUntilCloseTimeoutWhenServerKeepsConnectionOpen() throws InterruptedException {
+    void releaseWaitsLimitedTimeForServerToCloseConnection() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new ScriptedServer.Linger(3000));
                 FlomClient client = new FlomClient(
                         settings(server).closeTimeout(Duration.ofMillis(200)).build())) {

@@ -94,7 +94,7 @@ class FlomLockTest extends ClientFixture {
 
     /** Leader elections reacquire a lock that they already hold, in order to check that they are still the leader. */
     @Test
-    void lockReacquiredAfterBeingLostIsHeldUntilOutermostUnlock() {
+    void keepsReentrantHoldCountWhenLostLockIsReacquired() {
         FlomLock lock = client.lock("r");
         lock.lock();
         place.end();
@@ -126,7 +126,7 @@ class FlomLockTest extends ClientFixture {
 
     @ParameterizedTest
     @EnumSource(LockMode.class)
-    void allowsReentryOnlyInTheModeAlreadyHeldOrAWeakerOne(LockMode held) {
+    void refusesReentryInStrongerMode(LockMode held) {
         LockRequest request = LockRequest.of("r");
         Lock outer = client.lock(request.withMode(held));
         outer.lock();

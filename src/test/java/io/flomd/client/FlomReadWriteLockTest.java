@@ -89,7 +89,7 @@ class FlomReadWriteLockTest extends ClientFixture {
     }
 
     @Test
-    void unlockingReadLockOrWriteLockThrowsAfterRevocation() {
+    void unlockThrowsAfterLockIsRevoked() {
         FlomReadWriteLock lock = client(true).readWriteLock("/rw");
         lock.writeLock().lock();
         lock.readLock().lock();
@@ -110,7 +110,7 @@ class FlomReadWriteLockTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void parentCanBeLockedAgainAfterLostChildLockIsUnlocked(boolean hasLease) throws Exception {
+    void lostChildLockDoesNotKeepParentLocked(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock parent = client.acquire(REQUEST);
         FlomLock child = client.lock(LockRequest.ofText("/rw/child").under(parent));

@@ -76,7 +76,7 @@ class HeartbeatTest {
     }
 
     @Test
-    void keepsDetectingHungServerWhileConnectionHasOneLockLeft() throws Exception {
+    void stillDetectsHungServerAfterOneOfTwoLocksIsReleased() throws Exception {
         try (ScriptedServer server =
                         new ScriptedServer(ScriptedServer.granted(1), new Await(), ScriptedServer.granted(2));
                 FlomClient client = new FlomClient(settings(server.port()))) {

@@ -41,7 +41,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void withdrawsWaitingRequestsWhenClientClosesButKeepsItsLease(boolean isDisconnected) throws Exception {
+    void detachingFromLeaseWithdrawsWaitingRequests(boolean isDisconnected) throws Exception {
         HeldLock busy = other.acquire(REQUEST);
         FlomClient client = new FlomClient(settings(30).build());
         client.acquire(LockRequest.of("left"));
@@ -144,7 +144,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void givesUpLockWhenHoldTimeRunsOutBeforeServerConfirmsExtension() throws Exception {
+    void givesUpLockWhenExtensionIsNotConfirmedInTime() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofSeconds(2)));
             place.holdAnswers();

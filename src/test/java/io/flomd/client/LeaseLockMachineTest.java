@@ -187,7 +187,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void releasesRestOfCompoundRequestWhenOneOfItsLocksIsLost() {
+    void releasesRemainingLocksOfRequestWhenOneIsLost() {
         reach(State.HELD, PLAIN);
         assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
         reach(State.LOST, COMPOUND);
@@ -221,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void waitsForPendingReplyBeforeReleasingPartlyRefusedCompoundRequest() {
+    void waitsForPendingReplyBeforeCleaningUpRefusedRequest() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -237,7 +237,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void doesNotMistakeReplyToEarlierRequestForConfirmationOfExtendedHoldTime() {
+    void staleReplyDoesNotConfirmHoldTimeExtension() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         send();
         machine.extend(MINUTE, ++now);

@@ -89,7 +89,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void keepsLockRequestWhenOneOfTwoFuturesThatDependOnItIsCancelled() throws Exception {
+    void cancellingOneCallbackDoesNotAffectAnother() throws Exception {
         FlomClient client = client(true);
         List<Function<CompletableFuture<HeldLock>, CompletableFuture<?>>> receivers = List.of(
                 lock -> lock.thenAccept(this::work),
@@ -116,7 +116,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void releasesLockWhenCallbackIsCancelledOrRejectedBeforeItRuns(boolean isRunAsync) throws Exception {
+    void releasesLockWhenCallbackNeverRuns(boolean isRunAsync) throws Exception {
         FlomClient client = client(true);
         Function<Executor, CompletableFuture<Integer>> start = executor -> isRunAsync
                 ? client.runAsync(REQUEST, this::work, executor)

@@ -109,7 +109,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriesWaitingRequestAfterConnectionLossUntilReconnectTimeoutExpires() {
+    void retriesForLimitedTimeAfterConnectionLoss() {
         RequestFailover failover = sent(REQUEST);
         failover.onEnqueued(BEGIN);
         failover.onQueueLost("a", ENDED, BEGIN);
@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retryRecognizesItsOwnLockEvenIfHolderNameIncludesReasonForLocking() {
+    void retriedRequestWithReasonRecognizesItsOwnLock() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriesBusyLockThatEarlierUnansweredAttemptMayHaveAcquired() {
+    void retriesWhenLockMayBeHeldByItsOwnEarlierAttempt() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();

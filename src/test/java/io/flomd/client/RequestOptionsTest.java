@@ -67,7 +67,7 @@ class RequestOptionsTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void locksNamedElementOrRequestedNumberOfElementsInResourceSet(boolean hasLease) throws Exception {
+    void acquiresElementsOfResourceSetByNameOrByQuantity(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         LockRequest device = LockRequest.of("red.green.blue");
         HeldLock green = client.acquire(device.withElement("green"));
@@ -114,7 +114,7 @@ class RequestOptionsTest extends ClientFixture {
     }
 
     @Test
-    void veryLongReasonForLockingDoesNotPushNameOutOfHolderDescription() throws Exception {
+    void holderNameStaysVisibleWhenLockReasonIsVeryLong() throws Exception {
         client(false).acquire(DEPLOY.withReason("\u7dca\u6025".repeat(100)));
         assertThat(client(false).holder(DEPLOY).orElseThrow()).contains("@");
     }

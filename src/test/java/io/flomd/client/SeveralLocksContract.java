@@ -79,7 +79,7 @@ abstract class SeveralLocksContract extends ClientFixture {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void requestForSeveralPathsDoesNotDeadlockWithRequestForTheirParent(boolean hasLease) throws Exception {
+    void multiLockRequestDoesNotDeadlockWithWaiterForParentPath(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both = client(hasLease)
                 .acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
@@ -132,7 +132,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void callsLockLossListenerOnceForAllLocksOfRequestWhenClientCloses() throws Exception {
+    void notifiesLossListenerOnlyOnceForMultiLockRequest() throws Exception {
         FlomClient client = client(false);
         HeldLock lock = client.acquire(A.and(B));
         List<LockLoss.Kind> losses = new ArrayList<>();

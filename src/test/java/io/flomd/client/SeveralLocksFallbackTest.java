@@ -43,7 +43,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
     }
 
     @Test
-    void refusesOptionsThatNeedAtomicGrantWhenServerIsTooOld() throws Exception {
+    void refusesAdvancedMultiLockOptionsWhenServerIsTooOld() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(LockRequest.ofText("/prod"));
         Map<String, LockRequest> unsafe = Map.of(

@@ -58,7 +58,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newRequestReplacesWaiterOfSameRequestGroupIfTheirLocksOverlap(boolean hasLease) throws Exception {
+    void newRequestReplacesOverlappingRequestOfSameGroup(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
                 client(hasLease).acquireAsync(A.and(B).withGroup("main"));

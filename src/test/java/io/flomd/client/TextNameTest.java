@@ -104,7 +104,7 @@ class TextNameTest {
     }
 
     @Test
-    void errorForInvalidResourceNameSuggestsMethodThatAcceptsAnyText() {
+    void suggestsAlternativeFactoryMethodWhenNameIsInvalid() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> LockRequest.of("order-42"))
                 .withMessageStartingWith("'order-42' is not a resource name")

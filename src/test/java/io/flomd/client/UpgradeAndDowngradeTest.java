@@ -51,7 +51,7 @@ class UpgradeAndDowngradeTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void refusesDowngradeThatWouldMakeParentLockWeakerThanItsChild(boolean hasLease) throws Exception {
+    void refusesToDowngradeParentLockBelowModeOfItsChild(boolean hasLease) throws Exception {
         HeldLock parent = client(hasLease).acquire(WRITE);
         HeldLock child = client(hasLease).acquire(WRITE.under(parent));
 

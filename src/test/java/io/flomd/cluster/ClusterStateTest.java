@@ -89,7 +89,7 @@ class ClusterStateTest {
      * from the recovery.
      */
     @Test
-    void repeatedRecoveryEntriesDoNotAdvanceFencingTokenAgain() {
+    void clusterRecoveryAdvancesFencingTokenOnlyOnce() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));

@@ -52,7 +52,7 @@ class ConsistencyCheckTest {
     }
 
     @Test
-    void ignoresLockTableDigestsFromEarlierChecksOrFromNonMembers() {
+    void ignoresStaleDigestsAndDigestsFromNonMembers() {
         checks.begin(7);
         add("n1", 5);
         checks.add("n2", 6, 6, MEMBERS);

@@ -37,7 +37,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void heartbeatSentBeforeLeaseWasPausedDoesNotResumeIt() {
+    void outdatedHeartbeatDoesNotResumePausedLease() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         monotonicMicros++;
         long beforePause = lease.beginHeartbeat(LEASE);
@@ -53,7 +53,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void leaseExpiresWhenItStaysPausedForTooLong() {
+    void pausedLeaseExpiresAfterItsUsualDuration() {
         lease.pause(LEASE);
         monotonicMicros += 3_999;
         assertThat(lease.isPaused()).isTrue();
@@ -74,7 +74,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void nodeDoubtsItsClusterMembershipAfterSystemSleepUntilNewHeartbeatSucceeds() {
+    void requiresFreshHeartbeatAfterSystemSleep() {
         for (long jump : new long[] {-LEASE, LEASE, 1_000 * LEASE}) {
             long before = lease.beginHeartbeat(LEASE);
             lease.onConfirmed(before, LEASE);

@@ -85,7 +85,7 @@ class SharedTableTest {
     }
 
     @Test
-    void discardsPartlyReceivedLockTableAndAcceptsCopyFromNewLeader() {
+    void restartsLockTableTransferAfterLeaderChange() {
         apply(2, start(2));
         List<byte[]> pieces = pieces();
         SnapshotWriter half = new SnapshotWriter();

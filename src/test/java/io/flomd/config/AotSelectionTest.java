@@ -41,7 +41,7 @@ class AotSelectionTest {
 
     @ParameterizedTest
     @CsvSource({"SERVER_PORT, true", "PATH, true", "MANAGEMENT_SERVER_PORT, false", "SPRING_PROFILES_ACTIVE, false"})
-    void disablesAotWhenEnvironmentSetsSpringProfileOrManagementPort(String variable, boolean expected) {
+    void disablesAotWhenIncompatibleEnvironmentVariableIsSet(String variable, boolean expected) {
         assertThat(allowsAot(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, "1"))))
                 .isEqualTo(expected);
     }

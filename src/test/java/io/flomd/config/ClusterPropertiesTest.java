@@ -88,7 +88,7 @@ class ClusterPropertiesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"127.something.example", "127.0.0.1.example:28017", "localhost.example", "10.0.0.1", "[::2]"})
-    void requiresSecretForNonLoopbackHostEvenIfItsNameResemblesLoopback(String host) {
+    void requiresSecretWhenHostOnlyLooksLikeLoopback(String host) {
         assertThatThrownBy(() -> withoutSecret(host, "").check())
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.cluster.secret is empty");
@@ -128,7 +128,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void clusterSettingsWithoutMembersAreValidAndLeaveClusteringOff() {
+    void clusteringIsOffWhenNoMembersAreConfigured() {
         ClusterProperties alone = withoutMembers("", "", "");
         assertThatCode(alone::check).doesNotThrowAnyException();
         assertThat(alone.isOn()).isFalse();
@@ -154,7 +154,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void lowersLogSizeThatTriggersSnapshotWhenHeapIsSmall() {
+    void lowersSnapshotThresholdWhenHeapIsSmall() {
         assertThat(ClusterNode.snapshotBytes(16 << 20, 1L << 30)).isEqualTo(16 << 20);
         assertThat(ClusterNode.snapshotBytes(16 << 20, 128L << 20)).isEqualTo(8 << 20);
     }

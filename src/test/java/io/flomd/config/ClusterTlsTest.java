@@ -57,7 +57,7 @@ class ClusterTlsTest {
     }
 
     @Test
-    void reloadsUpdatedBundleOnlyIfItIsValid(CapturedOutput output) {
+    void reloadsUpdatedSslBundleOnlyIfItIsValid(CapturedOutput output) {
         bundles.registerBundle("nodes", ServerTlsTest.bundle(authority.files("n1")));
         start();
         assertThat(shown()).isEqualTo("CN=n1");

@@ -218,7 +218,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void nonDefaultYamlValueOverridesFlomConfButDefaultValueDoesNot() throws IOException {
+    void yamlOverridesFlomConfOnlyWithNonDefaultValues() throws IOException {
         String conf = file("flom.conf", "[Daemon]\nUnicastPort=29000\nMulticastPort=29001\n");
         String copy;
         try (InputStream in = FlomKey.class.getResourceAsStream("/application.yml")) {

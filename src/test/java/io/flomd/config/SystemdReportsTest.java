@@ -37,7 +37,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void tellsSystemdAfterOneMinuteThatNodeIsReadyEvenIfItStillWaitsForPeers() {
+    void reportsReadyAfterOneMinuteEvenIfPeersAreMissing() {
         status = of("waits for n2");
         reports.report(Duration.ZERO);
         reports.report(SystemdReports.MAX_START.minusNanos(1));

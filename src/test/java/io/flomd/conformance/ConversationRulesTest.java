@@ -69,7 +69,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-204")
-    void creatorOfResourceGetsLockBeforeClientThatWaitedForItsCreation() {
+    void creatorOfResourceGetsLockBeforeEarlierWaiter() {
         Peer waiter = peer();
         Peer creator = peer();
         assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
@@ -81,7 +81,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-205")
-    void refusesWaiterWhenSemaphoreIsCreatedWithFewerPermitsThanItNeeds() {
+    void refusesWaiterWhenNewlyCreatedSemaphoreHasTooFewPermits() {
         Peer waiter = peer();
         assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);
@@ -212,7 +212,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-215")
-    void unlockCancelsRequestThatWaitsForResourceToBeCreated() {
+    void unlockCancelsWaitingRequestForMissingResource() {
         Peer waiter = peer();
         assertThat(waiter.ask("never", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         waiter.release("never");
@@ -222,7 +222,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-216")
-    void newRequestFromSameClientReplacesRequestWaitingForResourceCreation() {
+    void repeatedRequestForMissingResourceReplacesTheEarlierOne() {
         Peer waiter = peer();
         assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -253,7 +253,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-218")
-    void answersDiscoveryQueryUnlessConnectionHasAlreadyRequestedLock() {
+    void answersDiscoveryQueryOnlyBeforeFirstLockRequest() {
         Peer peer = peer();
         String answer = Peer.message(
                 4, 16, "<network address=\"\" port=\"" + server().address().getPort() + "\"/>");

@@ -53,7 +53,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-704")
-    void unlockingParentChildOrSiblingPathDoesNotReleaseLock() {
+    void keepsLockWhenHolderUnlocksADifferentPath() {
         Peer holder = peer();
         holder.lock("/u/b");
         for (String other : new String[] {"/u", "/u/b/c", "/u/x"}) {
@@ -80,7 +80,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-706")
-    void requestForMissingPathWaitsUntilItsTopLevelPathIsCreated() {
+    void requestWaitsUntilMissingPathHierarchyIsCreated() {
         Peer waiter = peer();
         Peer blocked = peer();
         assertThat(waiter.ask("/w/x", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);

@@ -105,7 +105,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-365")
-    void newRequestReplacesWaitingRequestThatHasTheSameGroupName() {
+    void newRequestReplacesWaiterInSameRequestGroup() {
         Peer holder = peer();
         assertThat(send(holder, "+a365", Peer.EX + PROCESS + " reason=migration"))
                 .contains("rc=\"0\"");

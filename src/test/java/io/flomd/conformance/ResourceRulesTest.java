@@ -35,7 +35,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-313")
-    void servesCreatorOfResourceBeforeClientsThatWaitedForItToExist() {
+    void servesCreatorOfResourceBeforeEarlierWaiters() {
         List<Peer> waiters = List.of(peer(), peer(), peer(), peer());
         for (Peer waiter : waiters) {
             assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo(WAITING_FOR_CREATION);

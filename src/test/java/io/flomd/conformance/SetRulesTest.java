@@ -36,7 +36,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-603")
-    void setThatListsAnElementTwiceCanGrantItToTwoClients() {
+    void duplicateSetElementCanBeGrantedToTwoClients() {
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().tryLock("same.same")).isEqualTo(BUSY);

@@ -124,7 +124,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void explainsThatWaitersAreNotShownWhenHolderListIsTruncated() {
+    void explainsWhyWaitersAreHiddenWhenThereAreTooManyHolders() {
         for (int i = 0; i < 600; i++) {
             service().client("job@web" + i + " job.sh[" + i + "]", "many[600]");
         }

@@ -31,7 +31,7 @@ class DiscoveryMetersTest {
 
     @ParameterizedTest
     @EnumSource(value = Outcome.class, names = "ANSWERED")
-    void countsHowOftenLimitOnDatagramsPerSecondIsReached(Outcome outcome) {
+    void countsHowOftenDatagramRateLimitIsReached(Outcome outcome) {
         discovery.readLimitReached();
         discovery.datagram(outcome);
         assertThat(limit("max-datagrams-per-second")).isEqualTo(1);

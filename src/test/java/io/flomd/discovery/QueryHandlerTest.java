@@ -141,7 +141,7 @@ class QueryHandlerTest {
      * for the excess.
      */
     @Test
-    void pausesReadingLongerWhenBurstOfDatagramsExceedsRateLimit() throws Exception {
+    void compensatesForBurstOfDatagramsWithLongerPause() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);
@@ -157,7 +157,7 @@ class QueryHandlerTest {
      * At a limit of 1,600 datagrams per second, the burst size is 160. After that, one batch of 16 is read every 10 ms.
      */
     @Test
-    void pausesReadingUntilRateLimitAllowsAnotherBatchOfDatagrams() throws Exception {
+    void pausesReadingQueriesWhileRateLimitIsReached() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(1600), OWN);
         query(channel, 144);

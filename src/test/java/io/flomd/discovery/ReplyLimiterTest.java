@@ -55,7 +55,7 @@ class ReplyLimiterTest {
     }
 
     @Test
-    void doesNotRememberAddressesOfClientsRefusedByGlobalRateLimit() throws Exception {
+    void doesNotTrackNewAddressesWhileGlobalRateLimitIsReached() throws Exception {
         ReplyLimiter limiter = new ReplyLimiter(10, 2, START);
         for (int i = 0; i < 10_000; i++) {
             limiter.allows(source(i), START);

@@ -32,7 +32,7 @@ class DocPageTest {
     }
 
     @Test
-    void skipsDocExampleAndItsExpectedOutputWhenItNeedsExternalProgram() throws IOException {
+    void canSkipDocExamplesThatNeedExternalPrograms() throws IOException {
         String run = "<!-- run -->\n```\ntrue\n```\n<!-- output -->\n```\n```\n";
         write("src/docs/a.md", "<!-- run with curl -->\n```\ncurl -V\n```\n<!-- output -->\n```\ncurl …\n```\n" + run);
         assertThat(LivePage.withoutPrograms(DocPage.of(project.resolve("src/docs/a.md"))))

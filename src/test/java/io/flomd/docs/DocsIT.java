@@ -49,7 +49,7 @@ class DocsIT {
     }
 
     @Test
-    void listOfPagesRunnableWithShellAndJdkIncludesMainGuides() {
+    void mainGuidesHaveExamplesThatNeedOnlyShellAndJdk() {
         assertThat(LivePage.pages(true)).contains("README.md", "src/docs/flom.md", "src/docs/migrating.md");
     }
 

@@ -71,7 +71,7 @@ class EngineTimeTest {
     }
 
     @Test
-    void timestampLockWaitsWithoutPollingWhileDaylightSavingRepeatsAnHour() {
+    void doesNotPollWhileWaitingForTimestampAtEndOfDaylightSavingTime() {
         monotonicMicros = HOUR - 1;
         LockSession session = open();
         String name = "_t_%Y%m%d%H%M%S#ffffff[9]";

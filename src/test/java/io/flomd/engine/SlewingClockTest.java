@@ -64,7 +64,7 @@ class SlewingClockTest {
     }
 
     @Test
-    void jumpsToWallClockTimeAfterLaggingFarBehindItForOneMinute() {
+    void followsLargeForwardJumpOfWallClockAfterOneMinute() {
         long before = clock.nowMicros();
         wallErrorMicros = 2 * HOUR;
         pass(61 * SECOND);

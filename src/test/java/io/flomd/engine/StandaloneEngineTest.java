@@ -44,7 +44,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void deliversGrantsInOrderBeforeAcquireOrReleaseCallReturns() {
+    void deliversGrantsSynchronouslyAndInOrder() {
         LockSession holder = open("holder");
         LockSession reader = open("reader");
         LockSession other = open("other");

@@ -100,7 +100,7 @@ class FlomConfTest {
     }
 
     @Test
-    void ignoresInvalidEscapeSequenceInOverriddenOrUnknownSetting() throws FlomConfException {
+    void ignoresInvalidEscapeSequenceInUnusedSetting() throws FlomConfException {
         assertThat(parse("[Resource]\nName=a\\b\nName=c\n[Mine]\nKey=a\\b").text(FlomConfKey.RESOURCE_NAME))
                 .isEqualTo("c");
     }

@@ -24,7 +24,7 @@ class NumberRuleTest {
         "NOT_NEGATIVE, 0, 0, true",
         "NOT_NEGATIVE, -1, -1, false",
     })
-    void correctsOrRejectsOutOfRangeNumbersAsOriginalFlomDoes(
+    void handlesOutOfRangeNumbersLikeOriginalFlom(
             FlomConfKey.NumberRule rule, int written, int adjusted, boolean allowed) {
         assertThat(rule.adjusted(written)).isEqualTo(adjusted);
         assertThat(rule.allows(adjusted)).isEqualTo(allowed);

@@ -15,7 +15,7 @@ class RecentByNameTest {
             new RecentByName<Long>(CAPACITY, 10, time -> time, 0, () -> {}, () -> dropped++).skippingWhenOverloaded();
 
     @Test
-    void storesNewHistoryEntriesWhileNumberOfActiveResourcesIsJustBelowLimit() {
+    void storesNewEntriesWhileLoadIsJustBelowLimit() {
         addToDistinctNames(2 * CAPACITY - 1);
 
         times.add(QUIET, NOW + 1);

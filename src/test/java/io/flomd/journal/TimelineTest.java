@@ -169,7 +169,7 @@ class TimelineTest {
     }
 
     @Test
-    void spanRecorderLeaksNoRequestsUnderRandomMultiLockWorkload() {
+    void tracingLeaksNoRequestsUnderRandomWorkload() {
         Seeds.check(100, CompoundTraces::of, trace -> {
             LockTable traced = trace.newTable();
             List<Span> spans = new ArrayList<>();

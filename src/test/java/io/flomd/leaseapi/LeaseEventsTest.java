@@ -63,7 +63,7 @@ class LeaseEventsTest {
     }
 
     @Test
-    void eventStreamRequestReturns503WhenServerCannotSubscribeToLease() {
+    void returns503WhenEventSubscriptionFails() {
         server.askLease(secret, "POST", "", "ttl=1h");
         server.leases.handlesLeft.set(1);
         assertThat(server.askLease(secret, "GET", "/events", "").status()).isEqualTo(503);

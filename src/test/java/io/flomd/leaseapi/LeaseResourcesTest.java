@@ -69,7 +69,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void dottedNameIsAcceptedAsResourceSetOnlyWithKindParameter() {
+    void requiresKindParameterWhenNameContainsDots() {
         assertThat(put("left.right", "").body().get("detail").asString()).contains("kind=set");
         assertThat(put("left.right", "kind=set").body().get("element").asString())
                 .isEqualTo("left");

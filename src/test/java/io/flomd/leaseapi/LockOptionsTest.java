@@ -120,7 +120,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesRequestWithReasonOrSeveralLocksDuringClusterUpgrade() {
+    void refusesNewRequestOptionsUntilClusterIsUpgraded() {
         server.leases.isOld = true;
         try {
             for (String form : new String[] {"resource=/old&reason=x", "resource=/old&resource=/older"}) {
@@ -156,7 +156,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void returns409WhenForcedAcquireReusesRequestNumberOfWaitingRequest() {
+    void returns409WhenTakeoverReusesRequestNumber() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");

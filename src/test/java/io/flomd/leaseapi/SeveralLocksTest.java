@@ -180,7 +180,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void releasesAllLocksOfRequestWhenOperatorForciblyAcquiresOneOfThem() {
+    void takeoverOfOneLockReleasesOtherLocksOfSameRequest() {
         put(anna, 1, "resource=/a&resource=/b");
         assertThat(server.askAsOperator(ben, "PUT", "/locks/1/take-over", "ttl=1m&resource=/a&reason=urgent")
                         .status())
@@ -189,7 +189,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void failsRequestForTwoLocksWhenFirstIsRevokedWhileWaitingForSecond() {
+    void multiLockRequestFailsWhenItsFirstLockIsRevoked() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&wait=1h"));
@@ -307,7 +307,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void leaseCanAlternateHundredsOfTimesBetweenSingleLockAndMultiLockRequests() {
+    void acceptsLongSeriesOfSingleLockAndMultiLockRequests() {
         for (int number = 1; number < 400; number++) {
             String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
             assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);

@@ -172,7 +172,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void startupErrorOnHostWithoutIpv4SuggestsIpv6MulticastAddress() {
+    void suggestsIpv6MulticastGroupWhenHostHasNoIpv4Address() {
         Host host = networks.host("one");
         host.plug(networks.network("lan"), "eth0", "fd77::1/64");
         RunningProcess refused =

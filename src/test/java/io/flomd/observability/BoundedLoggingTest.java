@@ -236,7 +236,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void perClientLogLimitDoesNotApplyToMessagesUnrelatedToClients() {
+    void internalLogMessagesAreExemptFromPerClientLimit() {
         try (BoundedLogging logging = limit(1000, 8)) {
             for (int i = 0; i < 8; i++) {
                 log.warn("Cannot join {} on {}", "239.255.0.1", "pod" + i);
@@ -256,7 +256,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void messageTypesBeyondTrackingLimitShareOneRateLimit() {
+    void fallsBackToSharedRateLimitWhenThereAreTooManyMessageTypes() {
         LogRateLimiter rate = new LogRateLimiter(1, () -> 0, () -> {});
         for (int i = 0; i < LogRateLimiter.MAX_KINDS; i++) {
             rate.decide(null, log, Level.WARN, "kind " + i + " {}", new Object[] {1}, null);

@@ -38,7 +38,7 @@ class LeaseEndMetersTest {
     private final LeaseEndMeters ends = new LeaseEndMeters(meters);
 
     @Test
-    void reportsClientAsVanishedWhenItsLeaseExpiresWhileItHoldsLocks(CapturedOutput log) {
+    void reportsLockHolderAsVanishedWhenItsLeaseExpires(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 0);
         acquire(ANNA, 2, "/report", 0);
@@ -54,7 +54,7 @@ class LeaseEndMetersTest {
     }
 
     @Test
-    void doesNotWarnAboutExpiredLeaseWhileItsLockIsWithinMinimumHoldTime(CapturedOutput log) {
+    void doesNotWarnWhenLeaseExpiresDuringMinimumHoldTime(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 60 * SECOND);
         pass(30);
@@ -68,7 +68,7 @@ class LeaseEndMetersTest {
      * those leases ended.
      */
     @Test
-    void logsNoWarningWhenLeaseOpenedBeforeSnapshotRestoreExpires(CapturedOutput log) {
+    void doesNotWarnAboutExpiryOfLeaseThatPredatesSnapshotRestore(CapturedOutput log) {
         ReplicatedStateMachine[] machine = new ReplicatedStateMachine[1];
         ReplicatedLog replicated = fake(ReplicatedLog.class, start -> machine[0] = (ReplicatedStateMachine) start[0]);
         new MeteredLog(replicated, meters, ends).start(fake(ReplicatedStateMachine.class, arguments -> null));

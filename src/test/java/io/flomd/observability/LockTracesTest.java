@@ -165,7 +165,7 @@ class LockTracesTest {
     }
 
     @Test
-    void countsButDoesNotTraceLockWhenTooManyAreAlreadyTraced() throws InterruptedException {
+    void stopsTracingNewLocksWhileTracingLimitIsReached() throws InterruptedException {
         List<HeldLock> locks = List.of(acquire("a"), acquire("b"));
         assertThat(limited()).isZero();
         HeldLock more = acquire("c");

@@ -17,7 +17,7 @@ class ClockComparisonTest {
     }
 
     @Test
-    void allowsNodeToLeadOnlyIfItsClockIsCloseToMedianOfAllNodes() {
+    void nodeMayLeadOnlyIfItsClockAgreesWithMajority() {
         for (int sign : new int[] {1, -1}) {
             long limit = sign * 10 * SECOND;
             ClockComparison close = new ClockComparison(3, Map.of("n2", limit, "n3", limit));

@@ -129,7 +129,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void nodeWithLogFromOlderReleaseWaitsUntilMajorityIsUpgraded() {
+    void upgradedNodeBecomesMemberOnlyOnceMajorityIsUpgraded() {
         NodeRecord own = NodeRecord.of(Utf8.encode("format=1\nnode=n1\nstate=MEMBER\ncluster=" + CLUSTER + "\n"));
         NodeRecord foreign =
                 NodeRecord.empty("n3").prepared(new UUID(7, 8), List.of()).member();

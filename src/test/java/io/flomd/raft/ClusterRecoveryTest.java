@@ -73,7 +73,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void nodeRejoinsClusterAfterRefusingRequestToContinueAlone() throws Exception {
+    void nodeRejoinsClusterAfterRefusedRecoveryAttempt() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.start("n2");
             Path request = nodes.requestRecovery("n1");
@@ -208,7 +208,7 @@ class ClusterRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void nodeRestartsWithEitherOldOrNewMembersAfterCrashDuringClusterRecovery(boolean isCommitted) throws Exception {
+    void nodeCanRestartAfterCrashDuringClusterRecovery(boolean isCommitted) throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             NodeSettings settings = nodes.settings("n1");
             try (DataDirectory directory = DataDirectory.open(settings)) {

@@ -156,7 +156,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void doesNotMigrateLogOfEarlierReleaseUntilNodeBecomesClusterMember() throws IOException {
+    void migratesOldLogOnlyAfterNodeJoinsCluster() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             Path earlierLog = root.resolve("n1/log/" + cluster);

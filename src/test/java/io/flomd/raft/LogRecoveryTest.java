@@ -107,7 +107,7 @@ class LogRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {SECTOR_BYTES, PAGE_BYTES})
-    void truncatesLastRecordWithUnwrittenSectors(int hole) throws IOException {
+    void discardsLastRecordWhenSomeOfItsSectorsAreMissing(int hole) throws IOException {
         for (int before : new int[] {300, 2 * PAGE_BYTES - HEADER_BYTES - 2 - SUM_BYTES - 1, 2 * PAGE_BYTES}) {
             WrittenLog log = new WrittenLog(2, before, 12_000);
             for (int from = log.last() / hole * hole; from < log.end(); from += hole) {

@@ -64,7 +64,7 @@ class MemberClocksTest {
     }
 
     @Test
-    void nodeWhoseClockIsAheadDoesNotBecomeLeaderWhenOnlyTwoOfThreeNodesAreUp() throws Exception {
+    void nodeWithWrongClockDoesNotBecomeLeaderWhileAnotherNodeIsDown() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.lead("n3");
             nodes.stop("n1");

@@ -76,7 +76,7 @@ class MembershipChangesTest {
     }
 
     @Test
-    void sendsJoinRequestWithTimeoutOfSeveralMinutes() throws Exception {
+    void givesNewNodeSeveralMinutesToJoinCluster() throws Exception {
         AtomicLong minutes = new AtomicLong();
         NodeHandshake empty = StubNode.handshake(NodeRecord.empty("n4@04"));
         try (StubNode slow = new StubNode(

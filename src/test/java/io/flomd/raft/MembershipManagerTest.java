@@ -54,7 +54,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void refusesToAddNodeWhileLeaderIsStillConfiguredAsSingleNodeCluster() throws Exception {
+    void refusesToAddNodeWhileLeaderIsConfiguredToRunAlone() throws Exception {
         try (TestNodes nodes = foundedByOne()) {
             assertThatThrownBy(() -> nodes.log("n1").add("n2", nodes.address("n2")))
                     .isInstanceOf(RefusedChangeException.class)
@@ -140,7 +140,7 @@ class MembershipManagerTest {
     }
 
     @Test
-    void nodeWithEmptyDiskDetectsExistingClusterEvenIfItsMemberListIsOutdated() throws Exception {
+    void wipedNodeDetectsExistingClusterDespiteOutdatedMemberList() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n3");

@@ -268,7 +268,7 @@ class RemovedNodeTest {
      * removal would wait for ten minutes.
      */
     @Test
-    void sendsDrainRequestToNewAddressOfNodeThatIsBeingRemoved() throws Exception {
+    void removesNodeEvenIfItsAddressChangesDuringRemoval() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");
@@ -334,7 +334,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void refusesToRemoveNodeWhenItsClientsDoNotFinishWithinDrainTimeout() throws Exception {
+    void refusesToRemoveNodeWhenDrainTimesOut() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 1, null).startAll();
                 NodeLinks links = new NodeLinks(null)) {
             nodes.leader();

@@ -37,7 +37,7 @@ class DeployedLibrariesIT {
     }
 
     @Test
-    void publishesNothingButClientLibrarySpringStarterAndTestLibrary() {
+    void publishesOnlyTheThreePublicLibraries() {
         assertThat(deployed.resolve("io/flomd").toFile().list())
                 .containsExactlyInAnyOrder("flomd-client", "flomd-spring-boot-starter", "flomd-spring-boot-test");
     }

@@ -122,7 +122,7 @@ class JarsIT {
      * version.
      */
     @Test
-    void pomPinsNoDependencyToOlderVersionThanSpringBootUses() throws IOException {
+    void pomDoesNotDowngradeDependenciesManagedBySpringBoot() throws IOException {
         String pom = Files.readString(Path.of("pom.xml"));
         Matcher parent = Pattern.compile("spring-boot-starter-parent</artifactId>\\s*<version>(.+?)<")
                 .matcher(pom);

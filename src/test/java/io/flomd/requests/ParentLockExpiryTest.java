@@ -23,7 +23,7 @@ class ParentLockExpiryTest {
     private static final LockRequest ALPHA = LockRequest.of("alpha");
 
     @Test
-    void losesChildLockWhenParentExpiresRightAfterTheGrant() throws InterruptedException {
+    void losesNewlyGrantedChildLockWhenParentLockExpires() throws InterruptedException {
         Board board = new Board(Duration.ofMinutes(1));
         try (HttpService http = new HttpService();
                 ScriptServer server = new ScriptServer(board, http, Path.of(""));

@@ -153,7 +153,7 @@ class ResourceNameTest {
     }
 
     @Test
-    void uppercasePrefixMakesSequenceTransactional() {
+    void sequenceIsTransactionalWhenItsNameHasUppercasePrefix() {
         assertThat(ResourceName.of("_S_x[1]").isTransactional()).isTrue();
         assertThat(ResourceName.of("_s_x[1]").isTransactional()).isFalse();
         assertThat(ResourceName.of("xS").isTransactional()).isFalse();

@@ -81,7 +81,7 @@ class ConversationTest {
     }
 
     @Test
-    void ignoresFurtherMessagesAfterRefusalThatClosesConnection() {
+    void ignoresRemainingMessagesOnceConnectionIsClosing() {
         client.say(lock("missing", 0) + lock("b") + "<nonsense></msg>");
         deliverAll();
         assertThat(client.answers()).containsExactly(CANNOT_WAIT, "half close");
@@ -102,7 +102,7 @@ class ConversationTest {
     }
 
     @Test
-    void appliesUnlockReceivedDuringOutageEvenIfClientHasDisconnected() {
+    void appliesUnlockFromDisconnectedClientAfterOutageEnds() {
         client.say(number());
         deliverAll();
         assertThat(client.sent.get(0)).contains("element=\"1\"");
@@ -130,7 +130,7 @@ class ConversationTest {
     }
 
     @Test
-    void ignoresQueuedRequestsAfterFatalErrorOnHalfClosedConnection() {
+    void ignoresRemainingRequestsAfterFatalError() {
         client.say(lock("missing", 0) + lock("b"));
         client.conversation.onInputEnd();
         deliverAll();

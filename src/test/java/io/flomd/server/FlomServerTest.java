@@ -116,7 +116,7 @@ class FlomServerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1024, 4_194_304})
-    void disconnectsClientThatStopsReadingWhetherAnswerBufferIsSmallOrLarge(int maxPendingAnswerBytes) {
+    void disconnectsStalledClientRegardlessOfAnswerBufferSize(int maxPendingAnswerBytes) {
         requireUnreadAnswersDisconnect(maxPendingAnswerBytes);
     }
 
@@ -170,7 +170,7 @@ class FlomServerTest {
     }
 
     @Test
-    void acceptsShutdownFromNewConnectionButNotFromOneThatRequestedLock() {
+    void refusesShutdownRequestFromLockHolder() {
         String message = TestClient.HEADER
                 + "<msg level=\"3\" verb=\"5\" step=\"8\"><session peerid=\"x\"/><shutdown immediate=\"0\"/></msg>";
         try (TestServer server = new TestServer();

@@ -143,7 +143,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void busyClientDoesNotPreventCleanupOfIdleClientAddresses() throws Exception {
+    void forgetsIdleClientsEvenWhileAnotherClientStaysBusy() throws Exception {
         AtomicLong nanos = new AtomicLong();
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 0, 10), nanos::get);
         SourceLimits.Permit busy = limits.enter(address("192.0.2.7"));

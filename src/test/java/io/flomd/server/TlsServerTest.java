@@ -284,7 +284,7 @@ class TlsServerTest {
 
     /** The test retries, because on a busy machine the TLS handshake alone may exceed the timeout. */
     @Test
-    void closesConnectionWhenNoMessageFollowsHandshakeInTime() {
+    void disconnectsClientThatStaysSilentAfterHandshake() {
         await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
             restart(false, Duration.ofMillis(500));
             try (TlsClient client = connect(good)) {
@@ -296,7 +296,7 @@ class TlsServerTest {
     }
 
     @Test
-    void disconnectsClientWhoseIdDiffersFromCertificateWhenIdCheckIsEnabled() throws Exception {
+    void disconnectsClientWhenPeerIdDoesNotMatchCertificate() throws Exception {
         restart(true, Duration.ofSeconds(10));
         try (TlsClient client = connect(authority.files("x"))) {
             assertThat(client.send(lockMessage("r", 5, true)).receive()).contains("rc=\"0\"");

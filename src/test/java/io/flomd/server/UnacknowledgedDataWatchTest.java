@@ -79,7 +79,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void detectsDeadPeerWhenDataSentAfterIdlePeriodIsNotAcknowledged() {
+    void detectsPeerThatDiedWhileConnectionWasIdle() {
         send();
         acknowledge();
         pass(8000);
@@ -112,7 +112,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void createsNoWatchWhenChannelProvidesNoTcpStatistics() {
+    void doesNotMonitorConnectionWhenTcpStatisticsAreUnavailable() {
         assertThat(UnacknowledgedDataWatch.of(channel, Duration.ofSeconds(8), () -> {}))
                 .isNull();
     }

@@ -41,7 +41,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void idleClusterKeepsWritingHeartbeatsToLogUntilAllNodesRunNewVersion() {
+    void idleClusterKeepsWritingHeartbeatsUntilItIsUpgraded() {
         start(3);
         long before = entries;
         assertThat(nodes).noneMatch(ClusterNode::isQuiescent);
@@ -81,7 +81,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void nodeFailureInMostlyIdleClusterDoesNotEndSessionsOnHealthyNodes() {
+    void sessionsOnHealthyNodesSurviveNodeFailureInQuietCluster() {
         Seeds.checkEach(
                 24,
                 random -> new ClusterSimulation(random, NODES, random.nextInt(NODES))

@@ -149,7 +149,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void throwsWhenReleasedLockIsUnlockedAgainOrExtended() {
+    void throwsWhenLockIsUsedAfterRelease() {
         SimpleLock lock = lock(LONG);
         lock.unlock();
         assertThatIllegalStateException().isThrownBy(lock::unlock);

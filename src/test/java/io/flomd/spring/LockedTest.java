@@ -238,7 +238,7 @@ class LockedTest {
     }
 
     @Test
-    void readsLockGroupFromCurrentOrDeprecatedAnnotationAttribute() {
+    void acceptsBothCurrentAndDeprecatedAttributeForLockGroup() {
         assertThat(Groups.class.getDeclaredMethods())
                 .extracting(method -> new LockedMethods(beans)
                         .find(method, Groups.class)
@@ -333,7 +333,7 @@ class LockedTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void lockNameCanUseArgumentWhoseClassHasItsOwnToStringMethod(Object value) {
+    void buildsLockNameFromArgumentsWithCustomToString(Object value) {
         assertThat(orders.ship(value)).isEqualTo("shipped");
         assertThat(orders.ship(List.of(value))).isEqualTo("shipped");
     }

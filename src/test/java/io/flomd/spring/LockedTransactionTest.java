@@ -175,7 +175,7 @@ class LockedTransactionTest {
     /** The client's host sleeps during the transaction, so another client may have held the lock in the meantime. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rollsBackWhenLockCannotBeVerifiedAfterClientHostWasSuspended(boolean isOfCaller) {
+    void rollsBackWhenLockMayHaveBeenLostDuringSystemSleep(boolean isOfCaller) {
         SleepingHost host = new SleepingHost();
         ServerPlace place = new ServerPlace(server.address().getPort());
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", place.port()))

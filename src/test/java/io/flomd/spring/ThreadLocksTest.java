@@ -238,7 +238,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackWhenLockIsLostInsideBeforeCommitCallback() {
+    void rollsBackWhenLockIsLostInPreCommitCallback() {
         run(shop -> assertRolledBack(
                 () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
@@ -371,7 +371,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void rollsBackOnLockLossEvenIfTransactionListenerListIsImmutable() {
+    void rollsBackOnLockLossEvenIfApplicationHasItsOwnTransactionListeners() {
         TransactionExecutionListener own = new TransactionExecutionListener() {};
         manager.setTransactionExecutionListeners(List.of(own));
         run(shop -> assertThatExceptionOfType(LockLostException.class)

@@ -87,7 +87,7 @@ class AcquireOptionsTest {
      * If the holder's next request were queued after the maintenance request, each would wait for the other forever.
      */
     @Test
-    void clientOvertakesHighPriorityWaiterThatItIsAlreadyBlocking() {
+    void holderOvertakesHighPriorityWaiterToAvoidDeadlock() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/c", priority(0));
         SessionId session = new SessionId(0, job);
@@ -102,7 +102,7 @@ class AcquireOptionsTest {
 
     /** If the holder's next request were queued after the promoted waiter, each would wait for the other forever. */
     @Test
-    void holderOfChildPathOvertakesWaiterForParentPathToAvoidDeadlock() {
+    void lockHolderOvertakesWaiterToAvoidDeadlock() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         long patient = acquire("/jobs", priority(0));
@@ -136,7 +136,7 @@ class AcquireOptionsTest {
 
     /** A flom command that runs inside another flom command is a nested task. */
     @Test
-    void nestedCommandOvertakesHighPriorityWaiterThatOuterCommandBlocks() {
+    void nestedCommandSkipsQueueToAvoidDeadlock() {
         acquire("/jobs/a", LockMode.EX, 1, priority(0), "1");
         acquire("/jobs", priority(AcquireOptions.MAX_PRIORITY));
         long inner = acquire("/jobs/b", LockMode.EX, 1, priority(0), "1:2");
@@ -146,7 +146,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void newRequestReplacesWaitingRequestWithSameGroupName() {
+    void newRequestReplacesWaiterInSameRequestGroup() {
         acquire("a", priority(0));
         AcquireOptions deploy = new AcquireOptions(0, "deploy", null, "version 7", false);
         long first = acquire("a", deploy);
@@ -166,7 +166,7 @@ class AcquireOptionsTest {
      * before the older one.
      */
     @Test
-    void olderRequestThatArrivesLateDoesNotReplaceNewerOneInSameGroup() {
+    void delayedOldRequestDoesNotReplaceNewerRequest() {
         long holder = acquire("a", priority(0));
         long newest = acquire("a", new AcquireOptions(0, "deploy", null, "version 8", false, 10));
         log.clear();
@@ -213,7 +213,7 @@ class AcquireOptionsTest {
      * that a client can request.
      */
     @Test
-    void forcedTakeoverRevokesLockEvenIfHolderInheritedHighestPriority() {
+    void takeoverRevokesLockRegardlessOfHolderPriority() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         apply(new LockCommand.Acquire(new SessionId(0, job), 2, 0, request("/jobs/b", LockMode.EX, 1)));
@@ -226,7 +226,7 @@ class AcquireOptionsTest {
 
     /** This timestamp resource issues only one value per minute. */
     @Test
-    void takingLockByForceEvictsNoHolderIfRequestStillCouldNotBeGranted() {
+    void takeoverEvictsNoHolderWhenLockCannotBeGrantedAnyway() {
         acquire("_t_%H%M[1]", priority(0));
         log.clear();
         acquire("_t_%H%M[1]", new AcquireOptions(0, null, null, "urgent", true));

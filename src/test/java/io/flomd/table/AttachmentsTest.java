@@ -57,7 +57,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void sessionKeepsNoReferenceToResourceAfterItsQueuedRequestIsRefused() {
+    void refusedRequestDoesNotLeakReferenceToResource() {
         open();
         table.apply(commands.acquire(
                 A, nowMicros, new AcquireRequest(ResourceName.of("n[1]"), LockMode.EX, 5, true, false, 0)));

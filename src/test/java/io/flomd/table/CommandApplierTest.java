@@ -57,7 +57,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void doesNotOpenSessionUnlessItsIdIsHigherThanPreviousIdsOfItsNode() {
+    void ignoresAttemptToOpenSessionWithOutdatedId() {
         apply(open(B));
         assertThat(apply(new CloseSession(B, 1, now))).containsExactly("ended 2 CLOSED");
         assertIgnored(open(B));

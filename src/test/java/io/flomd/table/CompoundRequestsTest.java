@@ -126,7 +126,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void refusesWaitingMultiLockRequestWhenLockItAlreadyHoldsIsRevoked() {
+    void revokingOneLockAbortsPartlyGrantedRequest() {
         clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -141,7 +141,7 @@ class CompoundRequestsTest {
      * waiting for that resource.
      */
     @Test
-    void newRequestReplacesWaiterOfSameRequestGroupIfTheirResourcesOverlap() {
+    void newRequestReplacesOverlappingRequestOfSameGroup() {
         clients.connect(Wish.of("a", "b"));
         Client sharing = clients.connect(Wish.of("a", "z").group("deploy"));
         Client other = clients.connect(Wish.of("a", "y").group("deploy"));
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"0, holds", "1, waits"})
-    void priorityRequestWaitsRatherThanTakeLockFromOver2000MultiLockWaiters(int beyondLimit, String state) {
+    void priorityRequestWaitsWhenItWouldDisplaceTooManyRequests(int beyondLimit, String state) {
         clients.connect(Wish.of("b"));
         for (int i = 0; i < CompoundRequests.MAX_YIELDING + beyondLimit; i++) {
             clients.connect(Wish.of("a PR", "b"));
@@ -209,7 +209,7 @@ class CompoundRequestsTest {
      * job's request goes on to wait for its second lock.
      */
     @Test
-    void reportsNoDeadlockWhenBackgroundJobWaitsForLockOfItsParentTask() {
+    void reportsNoDeadlockWhenBackgroundJobWaitsForItsParent() {
         Client blocker = clients.connect(Wish.of("a"));
         Client background = clients.connect(Wish.of("a", "b").task("1:2"));
         clients.connect(Wish.of("b").task("1"));
@@ -223,7 +223,7 @@ class CompoundRequestsTest {
 
     /** Rule LK-363: a lock on an unrelated path does not cause priority inheritance. */
     @Test
-    void holderInheritsPriorityFromWaiterItBlocksButNotFromOtherWaiters() {
+    void holderInheritsPriorityOnlyFromWaitersItBlocks() {
         clients.connect(Wish.of("/t/a/1").task("blocking"));
         clients.connect(Wish.of("/t/b").task("elsewhere"));
         clients.connect(Wish.of("/t/a").priority(5));
@@ -266,7 +266,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void waitingMultiLockRequestRegainsLockThatAnotherClientTookFromIt() {
+    void waitingMultiLockRequestSurvivesTakeoverOfOneOfItsLocks() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -277,7 +277,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void spreadsGrantsOverSeveralCommandsWhenReleaseUnblocksManyWaiters() {
+    void grantsLocksInBatchesWhenReleaseUnblocksManyWaiters() {
         Client writer = clients.lease(Wish.of("a"));
         int readers = 2 * LockTable.MAX_SERVED_PER_COMMAND;
         for (int i = 0; i < readers; i++) {
@@ -329,7 +329,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"4, true, 0", "4, false, 1", "3, true, 1"})
-    void reopeningLeaseDoesNotShortenItUnlessClientAsksForThat(int level, boolean shortens, int locksLeft) {
+    void reopeningLeaseShortensItOnlyOnExplicitRequest(int level, boolean shortens, int locksLeft) {
         Clients own = new Clients(level);
         Client client = own.lease(Wish.of("a"));
 

@@ -44,14 +44,14 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void leavesNoBacklogWhenExpiredResourcesFillExactlyOneBatch() {
+    void expiresOneFullBatchOfResourcesWithoutLeavingBacklog() {
         unused(SLICE);
         assertThat(tick(10 * SECOND)).hasSize(SLICE);
         assertThat(table.hasOverdueWork()).isFalse();
     }
 
     @Test
-    void usesSmallerDeadlineBatchesForTimestampResourcesThanForOtherResources() {
+    void processesTimestampWaitersInSmallerBatches() {
         for (int i = 0; i < 60; i++) {
             acquire(A, "_t_%s." + i + "[9]", 0);
             acquire(A, "_t_%s." + i + "[9]", 0);
@@ -68,7 +68,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void restoredTableProcessesDeadlinesThatWereOverdueWhenSnapshotWasTaken() {
+    void processesOverdueDeadlinesAfterSnapshotRestore() {
         unused(SLICE + 3);
         tick(10 * SECOND);
         LockTable restored = WholeTable.restore(WholeTable.snapshot(table));
@@ -79,7 +79,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void treatsExpiredResourceAsMissingEvenIfCleanupHasNotRemovedItYet() {
+    void treatsExpiredResourceAsMissingEvenBeforeCleanup() {
         unused(2 * SLICE);
         String last = "r" + (2 * SLICE - 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of(last), LockMode.EX, 0, true, false, 0);
@@ -98,7 +98,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsOverdueTimestampLockBeforeHandlingNewRequest() {
+    void servesOverdueWaiterBeforeNewRequest() {
         waitForTime();
         assertThat(acquire(B, "_t_%M[9]", 60 * SECOND))
                 .hasSize(SLICE + 2)
@@ -106,7 +106,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsTimestampsThatAreAlreadyDueBeforeProcessingRelease() {
+    void processesOverdueGrantsBeforeReleasingLock() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(commands.release(A, 60 * SECOND, name, false))))
@@ -115,7 +115,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsOverdueTimestampLockBeforeHandlingRevocation() {
+    void grantsPendingTimestampRequestBeforeHandlingItsRevocation() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(new LockCommand.RevokeLock(A, name, 2, 60 * SECOND, "x"))))

@@ -45,14 +45,14 @@ class FamiliesTest {
         "r.g.b g, r.g.b r, refused NOT_COVERED",
         "r.g.b g, r.g.b 2, refused NOT_COVERED"
     })
-    void refusesChildLockThatAsksForMoreThanItsParentHolds(String parent, String child, String state) {
+    void refusesChildLockBeyondTheScopeOfItsParent(String parent, String child, String state) {
         long token = clients.connect(Wish.of(parent)).token();
 
         assertThat(clients.connect(Wish.of(child).under(token)).state()).isEqualTo(state);
     }
 
     @Test
-    void grantsIndependentLockWhenResourceIsOutsideOptionalParentLock() {
+    void locksResourceIndependentlyWhenOptionalParentDoesNotCoverIt() {
         long token = clients.connect(Wish.of("a")).token();
 
         clients.connect(Wish.of("a", "b").under(new Parent(token, null, true)));
@@ -72,7 +72,7 @@ class FamiliesTest {
     }
 
     @Test
-    void childLocksOnResourceSetTakeTurnsWithTheirParentsElement() {
+    void childLocksTakeTurnsUsingSetElementHeldByParent() {
         long token = clients.connect(Wish.of("r.g.b g")).token();
         Client first = clients.connect(Wish.of("r.g.b").under(token));
         Client second = clients.connect(Wish.of("r.g.b").under(token));
@@ -85,7 +85,7 @@ class FamiliesTest {
 
     @Test
     @Rule("LK-374")
-    void resourceStaysLockedAfterParentLockEndsUntilChildLocksAreReleased() {
+    void childLockKeepsResourceLockedAfterParentLockEnds() {
         Client parent = clients.lease(Wish.of("a"));
         Client running = clients.connect(Wish.of("a").under(parent.token()));
         Client waiting = clients.connect(Wish.of("a").under(parent.token()));
@@ -130,7 +130,7 @@ class FamiliesTest {
     }
 
     @Test
-    void takingOverSequenceLockGetsNextValueAfterParentLockIsReleased() {
+    void takeoverOfSequenceLockYieldsNextValue() {
         Client parent = clients.connect(Wish.of("_S_x[1]"));
         clients.connect(Wish.of("_S_x[1]").under(parent.token()));
         parent.release();
@@ -169,7 +169,7 @@ class FamiliesTest {
      * The takeover finds each child lock twice: once through its parent lock, and once as a holder in the same tree.
      */
     @Test
-    void canTakeOverPathWhoseSubpathLockHasMaximumNumberOfChildLocks() {
+    void takeoverSucceedsWithMaximumNumberOfChildLocks() {
         long token = clients.connect(Wish.of("/t/a")).token();
         for (int i = 0; i < LockTable.MAX_CHILDREN; i++) {
             clients.connect(Wish.of("/t/a/" + i).under(token));

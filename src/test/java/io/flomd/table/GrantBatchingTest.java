@@ -93,7 +93,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void cancelsWaitingRequestWhileLongQueueIsBeingGrantedInBatches() {
+    void canCancelWaitingRequestBetweenBatchesOfGrants() {
         awaitCreation();
         acquire(A, "/x/own", LockMode.EX, true);
         String last = "/x/" + (MANY - 1);
@@ -117,7 +117,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void refusesWaitersInBatchesWhenLimitOnIssuedTimestampsIsLowered() {
+    void processesLongQueueInBatchesAfterLimitIsLowered() {
         acquire(A, "_t_%S[1]", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "_t_%S[1]", LockMode.EX, true);

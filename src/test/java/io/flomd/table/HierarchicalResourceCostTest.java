@@ -41,7 +41,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void releasingManyNestedPathsTakesSinglePassOverTheirDescendants() {
+    void releasingManyNestedPathsStaysFast() {
         LockTable table = table(16);
         String path = "";
         for (int level = 0; level < (int) TableLimit.PATH_LEVELS.initial() - 1; level++) {
@@ -117,7 +117,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void boundsWorkPerCommandWhenReleaseUnblocksWaitersOnManyPaths() {
+    void grantsLocksInBatchesWhenManyPathsBecomeFree() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a/b", LockMode.EX);
         acquire(table, OTHER, "/a/c", LockMode.EX);

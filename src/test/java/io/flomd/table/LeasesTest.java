@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsRequestThatArrivesOutOfOrderButNotItsLaterDuplicate() {
+    void grantsDelayedRequestOnlyOnce() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -145,7 +145,7 @@ class LeasesTest {
     }
 
     @Test
-    void forgetsOldestSkippedRequestNumbersWhenClientSkipsTooMany() {
+    void remembersOnlyLimitedNumberOfGapsInRequestNumbering() {
         open(ANNA, 30);
         // Use only even request numbers, so that each odd number is recorded as skipped.
         for (int even = 2; even <= 2 * (SkippedNumbers.MAX_RANGES + 1); even += 2) {
@@ -169,7 +169,7 @@ class LeasesTest {
      * numbers that are skipped from then on.
      */
     @Test
-    void startsRememberingSkippedRequestNumbersAfterClusterUpgrade() {
+    void tracksUnusedRequestNumbersOnlyAfterClusterUpgrade() {
         LockTable risen = new LockTable(2, table.state.limits, TableZone.UTC, 1);
         risen.apply(new LeaseCommand.Open(ANNA, 0, CLIENT, 30 * SECOND));
         for (int number = 10; number < 10 + EndedRequests.REMEMBERED + 1; number++) {
@@ -239,7 +239,7 @@ class LeasesTest {
      * is allowed to expire them.
      */
     @Test
-    void reportsNoOverdueWorkWhileLeaseExpiryIsSuspended() {
+    void leasesDoNotCountAsOverdueWhileExpiryIsSuspended() {
         open(ANNA, 30);
         open(BEN, 30);
         for (int number = 1; number <= LockTable.MAX_DEADLINES_PER_COMMAND; number++) {

@@ -53,7 +53,7 @@ class LockTableTest {
     }
 
     @Test
-    void dropsSessionsWaitingRequestsForChildPathsWhenItCloses() {
+    void closingSessionCancelsItsWaitingRequestsForChildPaths() {
         open(A, B, C);
         acquire(A, "/t", LockMode.EX);
         acquire(B, "/t/x/1", LockMode.PR);
@@ -125,7 +125,7 @@ class LockTableTest {
     }
 
     @Test
-    void overtakesBeforeLimitIsSetDoNotCountTowardsOvertakeLimit() {
+    void newOvertakeLimitDoesNotCountEarlierOvertakes() {
         open(A, B, C);
         configure(1, -1);
         acquire(A, "r", LockMode.PR);

@@ -62,7 +62,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void cleanupAfterNodeLossSparesSessionOpenedAfterNodeReturns() {
+    void cleanupOfLostNodeKeepsItsNewSessions() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);
@@ -72,7 +72,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void operatorCanRevokeSessionOfLostNodeBeforeItIsCleanedUp() {
+    void operatorCanRevokeSessionDuringCleanupOfLostNode() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);

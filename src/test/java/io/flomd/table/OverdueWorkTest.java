@@ -56,7 +56,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void grantsLockToAllWaitingReadersAfterAnotherClientCreatesTheResource() {
+    void servesAllWaitingReadersOnceMissingResourceIsCreated() {
         for (int i = 0; i < MANY; i++) {
             acquire(session(), "config", LockMode.PR, false);
         }
@@ -123,7 +123,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void resumesIssuingTimestampsWhenLimitOnIssuedTimestampsIsRaised() {
+    void resumesIssuingTimestampsAfterTimestampLimitIsRaised() {
         acquire(session(), "_t_%S[9]", LockMode.EX, true);
         apply(new LockCommand.Tick(5_000_000));
         acquire(session(), "_t_%S[9]", LockMode.EX, true);

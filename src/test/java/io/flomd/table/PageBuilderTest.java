@@ -39,7 +39,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void paginatesRequestsThatWaitForResourcesThatDoNotExistYet() {
+    void paginatesRequestsWaitingForResourceCreation() {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             acquire(i, "/new/" + i, false);
@@ -78,7 +78,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void pagingSkipsAndRepeatsNothingWhenLastItemOfPreviousPageIsRemoved() {
+    void pagingStaysConsistentWhenLockIsReleasedBetweenPages() {
         openSessions();
         for (int i = 0; i < 30; i++) {
             acquire(i, "n[20]", true);

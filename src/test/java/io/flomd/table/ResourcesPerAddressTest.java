@@ -52,7 +52,7 @@ class ResourcesPerAddressTest {
     }
 
     @Test
-    void resourceCountsTowardsQuotaOfItsCreatorUntilItIsRemoved() {
+    void resourceCountsTowardsQuotaEvenAfterItsCreatorDisconnects() {
         SessionId count = open("tcp", HOST);
         SessionId other = open("tcp", "192.0.2.8:1");
         ask(count, "a");
@@ -71,7 +71,7 @@ class ResourcesPerAddressTest {
     }
 
     @Test
-    void perAddressLimitIgnoresResourcesCreatedWhileItWasDisabled() {
+    void newPerAddressLimitDoesNotCountExistingResources() {
         table = new LockTable(LIMITS.with(TableLimit.RESOURCES_PER_SOURCE, 0), TableZone.UTC, 1);
         SessionId session = open("tcp", HOST);
         for (String name : List.of("a", "b", "c")) {

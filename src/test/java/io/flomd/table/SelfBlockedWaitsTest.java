@@ -49,7 +49,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void refusesWaitingRequestOnceGrantToSameSessionCausesSelfDeadlock() {
+    void refusesWaiterOnceItIsBlockedByItsOwnSession() {
         acquire(C, "r", LockMode.EX);
         acquire(A, "r", LockMode.PR);
         acquire(B, "r", LockMode.EX);
@@ -60,7 +60,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void refusesQueuedRequestAsSoonAsItStartsWaitingForItsOwnSession() {
+    void refusesQueuedRequestOnceItsOwnSessionBlocksIt() {
         table = table(1);
         acquire(A, "/r/x", LockMode.PR);
         acquire(C, "/r/y", LockMode.EX);
@@ -71,7 +71,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void refusesWaiterThatWouldBlockItselfAfterOvertakingIsDisabled() {
+    void refusesSelfDeadlockedWaiterWhenOvertakingIsTurnedOff() {
         table = table(5);
         acquire(A, "n[4]", 1);
         acquire(C, "n[4]", 2);

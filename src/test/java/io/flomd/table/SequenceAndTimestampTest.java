@@ -186,7 +186,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void delaysNextTimestampWhenTimeZoneLowersItsStandardUtcOffset() {
+    void delaysNextTimestampWhenTimeZoneChangeRepeatsAnHour() {
         long change = Instant.parse("2014-10-25T22:00:00Z").getEpochSecond();
         LockTable table = new LockTable(
                 LockLimits.INITIAL,

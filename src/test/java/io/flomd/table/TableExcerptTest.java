@@ -56,7 +56,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void excerptOfTableCountsOmittedResourcesTowardsResourceLimit() {
+    void omittedResourcesStillCountTowardsResourceLimit() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("unrelated"));
         Client waiter = clients.connect(Wish.of("a", "b"));
@@ -79,7 +79,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void copiesNothingFromTableWhenSessionIsAlreadyClosed() {
+    void returnsNoExcerptForClosedSession() {
         Client holder = clients.connect(Wish.of("a"));
         holder.close();
 

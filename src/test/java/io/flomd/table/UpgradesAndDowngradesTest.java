@@ -36,7 +36,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void lockUpgradeOvertakesWaiterThatIsBlockedByTheSameClient() {
+    void lockUpgradeOvertakesHigherPriorityWaiter() {
         Client order = clients.connect(Wish.of("/orders/7").task("anna"));
         clients.connect(Wish.of("/orders").priority(9));
 

@@ -38,7 +38,7 @@ class WaitQueueTest {
     }
 
     @Test
-    void findsFirstWaiterForWhichEnoughPermitsAreAvailable() {
+    void findsFirstWaiterThatFitsAvailablePermits() {
         WaitQueue queue = new WaitQueue(Demand.UNITS);
         add(queue, claim(1), 5);
         add(queue, claim(2), 3);

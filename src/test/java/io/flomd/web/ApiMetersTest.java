@@ -24,7 +24,7 @@ class ApiMetersTest {
     }
 
     @Test
-    void countsLockReleasePreviewsThatExceedSizeLimit() {
+    void countsOversizedPreviewsOfLockRelease() {
         meters.accept(HttpEvent.PREVIEW_TOO_LARGE);
 
         assertThat(registry.get("flom.console.limits")

@@ -152,7 +152,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void returns503OnlyToNewClientWhenConnectionLimitIsReached() throws IOException {
+    void rejectsNewClientWith503AtConnectionLimit() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             List<Socket> asking = List.of(ask(server, "/api/v1/work"), ask(server, "/api/v1/work"));
             Socket oneMore = connect(server);

@@ -60,7 +60,7 @@ class MessageWriterTest {
 
     @ParameterizedTest
     @CsvSource({"+a, ''", "+a, ' quantity=\"2\"'", "a, ' priority=\"9\"'"})
-    void requestHasNoOptionsUnlessItHasBothPlusPrefixAndOptionAttributes(String name, String attributes)
+    void parsesRequestOptionsOnlyWhenResourceNameStartsWithPlusSign(String name, String attributes)
             throws MalformedMessageException {
         String message = encode(new LockRequest("p", name, 5, true, 0, true, 0, false));
         LockRequest read = (LockRequest) RecordedMessages.read(message.replace("/></msg>", attributes + "/></msg>"));
@@ -92,7 +92,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void writesBlockingHolderInRefusal() {
+    void refusalMessageSaysWhoHoldsTheLock() {
         assertThat(encode(new LockAnswer(16, "p", 4, null, null, "anna@web1 <job>[7]", null, 0, null)))
                 .isEqualTo(HEADER + "<msg level=\"3\" verb=\"1\" step=\"16\">"
                         + "<session peerid=\"p\"/><answer rc=\"4\" holder=\"anna@web1 &lt;job&gt;[7]\"/></msg>");

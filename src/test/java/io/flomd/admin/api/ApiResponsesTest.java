@@ -348,7 +348,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void waitGraphOmitsHoldersOfPathsThatBlockNoWaiter() {
+    void waitGraphOmitsHoldersOfUncontendedPaths() {
         LockSession above = api.session("192.0.2.1:1");
         ApiServer.lock(above, "/prod/customers", LockMode.PR);
         ApiServer.lock(api.session("192.0.2.2:2"), "/prod/customers", LockMode.CR);

@@ -119,7 +119,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void rescansWholeTableWhenItIsUnknownWhichResourcesChanged() {
+    void rescansWholeTableWhenListOfChangesIsUnavailable() {
         areChangesKnown = false;
         overview.get();
         overview.get();

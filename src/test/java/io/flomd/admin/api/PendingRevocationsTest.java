@@ -48,7 +48,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void matchesResultsToIdenticalRevocationsInOrderOfSubmission() {
+    void identicalRevocationsReceiveTheirResultsInOrder() {
         CompletableFuture<List<LockEffect>> first = revocations.expect(SESSION, "stuck (alice)");
         CompletableFuture<List<LockEffect>> second = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);
@@ -59,7 +59,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void deliversRevocationResultToRetryInsteadOfAbandonedFirstAttempt() {
+    void retriedRevocationReceivesResultAfterFirstAttemptIsAbandoned() {
         revocations.forget(revocations.expect(SESSION, "stuck (alice)"));
         CompletableFuture<List<LockEffect>> next = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);

@@ -109,7 +109,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void contendedPathShowsHowManyHoldersBlockItAndItsLongestWait() {
+    void showsBlockerCountAndLongestWaitForContendedPath() {
         ask("a", "resource=/t/a&mode=PR");
         ask("b", "resource=/t/a/1&mode=PR");
         ask("c", "resource=/t/b");
@@ -143,7 +143,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevokingOneLockReleasesWholeRequestOnOlderServer() {
+    void predictsReleaseOfAllLocksInRequestOnOlderServer() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");
@@ -170,7 +170,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevokingParentLockCancelsWaitingRequestForChildLock() {
+    void predictsThatRevokingParentLockCancelsChildRequest() {
         ask("a", "resource=/prod");
         ask("b", "resource=/archive");
         Parent parent = new Parent(Long.parseLong(tokenOf("/prod")), null, false);

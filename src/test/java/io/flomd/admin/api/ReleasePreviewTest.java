@@ -150,7 +150,7 @@ class ReleasePreviewTest {
     }
 
     @Test
-    void previewSizeLimitIgnoresLocksOnOtherResources() {
+    void unrelatedLocksDoNotCountTowardsPreviewSizeLimit() {
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
         // Add one holder fewer than MAX_COPIED, because the resource itself also counts towards that limit.
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {

@@ -59,7 +59,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void unpatchedRatisForgetsLatestConfigurationWhenLeaderResendsOlderEntry() throws Exception {
+    void unpatchedRatisLosesConfigurationWhenOldEntryIsResent() throws Exception {
         resultOf(follower.server.appendEntriesAsync(repetition()));
 
         assertThat(follower.division.getRaftLog().getNextIndex()).isEqualTo(3);

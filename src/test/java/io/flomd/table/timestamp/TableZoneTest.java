@@ -46,7 +46,7 @@ class TableZoneTest {
     }
 
     @Test
-    void timeZonesAreEqualWhenTheyHaveSameIdAndUtcOffsetHistory() {
+    void comparesTimeZonesByIdAndOffsetHistory() {
         TableZone same = new TableZone("Test/Zone", ZONE.periods());
         assertThat(same).isEqualTo(ZONE).hasSameHashCodeAs(ZONE).hasToString("Test/Zone");
         assertThat(new TableZone("Other", ZONE.periods())).isNotEqualTo(ZONE);

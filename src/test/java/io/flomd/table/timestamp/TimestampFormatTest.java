@@ -86,7 +86,7 @@ class TimestampFormatTest {
     /** Nodes of release 0.3 pad with zeros, and all nodes of a cluster must issue the same value. */
     @ParameterizedTest
     @CsvSource({"2, '001771059845.0'", "3, '  1771059845.0'"})
-    void padsEpochSecondsWithZerosBeforeClusterUpgradeAndWithSpacesAfterIt(int level, String expected) {
+    void keepsOldZeroPaddingUntilClusterIsUpgraded(int level, String expected) {
         LockTable table = new LockTable(level, LockLimits.INITIAL, ROME, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("_t_%12s#f[1]"), LockMode.EX, 1, false, true, 0);
@@ -148,7 +148,7 @@ class TimestampFormatTest {
 
     @ParameterizedTest
     @CsvSource({"%s, true", "%F%T%z, true", "%F%T, false", "%T%z, false", "%F%T%Z, false"})
-    void formatNeedsEpochSecondsOrFullDateTimeWithUtcOffsetToBeUnambiguous(String format, boolean universal) {
+    void detectsWhetherFormatIdentifiesUniquePointInTime(String format, boolean universal) {
         assertThat(parse(format).isUniversal()).isEqualTo(universal);
     }
 
@@ -200,7 +200,7 @@ class TimestampFormatTest {
     }
 
     @Test
-    void timestampTextsDifferWheneverTheirHashesDiffer() {
+    void timestampHashChangesOnlyWhenFormattedTextChanges() {
         String withoutZone = CODES.replace("z", "").replace("Z", "");
         Seeds.checkEach(500, random -> {
             StringBuilder text = new StringBuilder();
