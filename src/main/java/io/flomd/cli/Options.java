@@ -23,7 +23,7 @@ final class Options {
     static final Option.Text RESOURCE_NAME = add(ofFlom(OptionGroup.LOCK, "resource-name")
             .letter('r')
             .key(FlomConfKey.RESOURCE_NAME)
-            .text(Argument.NAME, "The lock, such as /backup. May be repeated."));
+            .text(Argument.NAME, "The lock name, such as /backup. May be repeated."));
     static final Option.Text LOCK_MODE = add(ofFlom(OptionGroup.LOCK, "lock-mode")
             .letter('l')
             .key(FlomConfKey.LOCK_MODE)
@@ -59,7 +59,7 @@ final class Options {
             .key(FlomConfKey.RESOURCE_TIMEOUT)
             .byDefault("no limit")
             .usedBy(Action.RUN, Action.TAKE, Action.EXTEND, Action.RELEASE_KEY)
-            .integer(Argument.TIME, "Wait at most this long; 0 does not wait."));
+            .integer(Argument.TIME, "Maximum time to wait; 0 means do not wait."));
     static final Option.Flag QUIET = add(own(OptionGroup.WAIT, "quiet").flag("Print nothing if the lock is busy."));
     static final Option.Int BUSY_STATUS = add(own(OptionGroup.WAIT, "busy-status")
             .byDefault("98")
@@ -84,10 +84,10 @@ final class Options {
                             "While waiting, print who holds the lock. This is the default on a terminal or if the CI variable is set."));
     static final Option.Int PRIORITY = add(own(OptionGroup.WAIT, "priority")
             .byDefault("0")
-            .integer(Argument.N, "0 to 9. Higher priorities are granted first."));
+            .integer(Argument.N, "0 to 9. Higher-priority requests are granted first."));
     static final Option.Text GROUP = add(own(OptionGroup.WAIT, "group")
             .formerly("replace")
-            .text(Argument.NAME, "Replace this group's older waiting requests for the same lock."));
+            .text(Argument.NAME, "Supersede older requests in this group that are waiting for the same lock."));
     static final Option.Flag TAKE_OVER = add(own(OptionGroup.WAIT, "take-over")
             .flag("Revoke the lock and take it immediately. Requires --reason and an operator token."));
 
@@ -167,7 +167,7 @@ final class Options {
     static final Option.Text UNICAST_ADDRESS = add(ofFlom(OptionGroup.SERVER, "unicast-address")
             .letter('a')
             .key(FlomConfKey.UNICAST_ADDRESS)
-            .text(Argument.HOST, "The server, or cluster nodes separated by commas."));
+            .text(Argument.HOST, "The server, or a comma-separated list of cluster nodes."));
     static final Option.Int UNICAST_PORT = add(ofFlom(OptionGroup.SERVER, "unicast-port")
             .letter('p')
             .key(FlomConfKey.UNICAST_PORT)
@@ -180,7 +180,7 @@ final class Options {
     static final Option.Text MULTICAST_ADDRESS = add(ofFlom(OptionGroup.SERVER, "multicast-address")
             .letter('A')
             .key(FlomConfKey.MULTICAST_ADDRESS)
-            .text(Argument.HOST, "Discover the server in this multicast group."));
+            .text(Argument.HOST, "Use this multicast group to discover the server."));
     static final Option.Int MULTICAST_PORT = add(ofFlom(OptionGroup.SERVER, "multicast-port")
             .letter('P')
             .key(FlomConfKey.MULTICAST_PORT)
@@ -235,7 +235,7 @@ final class Options {
     static final Option.Int HEARTBEAT = add(own(OptionGroup.NETWORK, "heartbeat")
             .key(FlomConfKey.HEARTBEAT)
             .byDefault("20s")
-            .integer(Argument.TIME, "How often to check the server; 0 disables the check."));
+            .integer(Argument.TIME, "The interval between heartbeats; 0 disables them."));
     static final Option.Text TLS_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-certificate")
             .key(FlomConfKey.TLS_CERTIFICATE)
             .text(

@@ -38,7 +38,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxClockDifference A node cannot be the leader if its clock differs from the median of all members' clocks by
  *     more than this value.
  * @param maxLevel Highest table level (feature set) that this node allows; auto means the highest level that its
- *     release supports. To keep a rollback possible, set this to the current level before you upgrade.
+ *     release supports. To be able to roll back, set this to the current level before you upgrade.
  * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
  *     its table differs from the table on the majority of nodes.
  * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older

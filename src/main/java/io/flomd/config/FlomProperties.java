@@ -200,12 +200,12 @@ public final class FlomProperties {
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
      * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
-     *     command finds the token only if this setting is auto. With auto, the server uses /run/flomd if it exists.
+     *     command finds the token only if this is set to auto. With auto, the server uses /run/flomd if it exists.
      *     Otherwise, the server uses flomd-USER in the temporary directory.
      * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
      * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further
-     *     attempts are delayed, and get status 429 if the token is wrong.
+     *     attempts are delayed, and those with a wrong token get status 429.
      * @param maxEventStreams Maximum number of open event streams. Further requests get status 503.
      * @param maxKeptEvents Number of events that the server retains so that interrupted event streams can resume. The
      *     same limit applies to resource histories and to timelines.
@@ -244,7 +244,7 @@ public final class FlomProperties {
      *
      * @param maxQueuedLines Maximum number of lines buffered while the log output is blocked.
      * @param maxLinesPerSecond Maximum number of warnings or errors per second from one log statement. A single client
-     *     address can use up to a quarter of this limit.
+     *     address gets at most a quarter of this limit.
      */
     @ConfigurationProperties("flom.logging")
     public record Logging(

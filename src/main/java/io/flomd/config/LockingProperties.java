@@ -26,7 +26,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param deadlocks How deadlocks are handled: "end" refuses the newest request, "report" only logs and counts the
  *     deadlock, and "ignore" disables detection.
  * @param timeZone Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its
- *     host's zone, and a cluster keeps its current zone.
+ *     host's zone, and a cluster keeps the zone stored in its lock table.
  */
 @ConfigurationProperties("flom.locking")
 public record LockingProperties(

@@ -19,13 +19,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     message; 0 means no limit.
  * @param maxRequestsPerSourcePerSecond Maximum number of messages per second from one source; 0 means no limit. Further
  *     messages are delayed. Taking a lock counts as one message, and releasing it counts as another.
- * @param firstMessageTimeout Time within which a new connection must send its first complete message.
+ * @param firstMessageTimeout How long a new connection has to send its first complete message.
  * @param maxPendingAnswerBytes Maximum size of one client's unread responses, in bytes. A client that exceeds this
  *     limit is disconnected.
- * @param maxUnansweredRequests The server pauses reading from a connection while this many of its requests are
+ * @param maxUnansweredRequests The server stops reading from a connection while this many requests on it are
  *     unanswered.
  * @param maxPendingAnswerBytesTotal Maximum total size of all clients' unread responses, in bytes. When this limit is
- *     exceeded, the server disconnects clients that use more than their equal share.
+ *     exceeded, the server disconnects clients that use more than their fair share.
  * @param socketPermissions File permissions of the Unix domain socket.
  * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix
  *     domain socket are always accepted.
