@@ -105,6 +105,9 @@ public final class CommandWorkload implements AutoCloseable {
         running.remove(flom);
         if (status == ExitStatus.OK && said.equals(HELD + "\n")) {
             granted.incrementAndGet();
+        } else if (status == ExitStatus.OK && said.startsWith(HELD + "\n") && said.contains("flom_client_unlock")) {
+            // The node failed just as the command exited, so flom could only warn that the release was not confirmed.
+            lost.incrementAndGet();
         } else if (status == ExitStatus.GENERIC_ERROR && said.contains(" is lost: ")) {
             lost.incrementAndGet();
         } else if (status == ExitStatus.RESOURCE_BUSY
