@@ -371,7 +371,7 @@ def a_semaphore_may_have_any_name_and_warns_of_another_size(stage: Stage) -> Non
     driver.request({"semaphore": stage.name, "permits": 3, "quantity": 2}, waitMs=0)
     driver.expect("error", type="LockBusyError")
     driver.enter({"semaphore": stage.name, "permits": 4})
-    eventually("a warning", lambda: "is another pool" in stage.output())
+    eventually("a warning", lambda: "is a separate pool" in stage.output())
 
 
 @scenario()

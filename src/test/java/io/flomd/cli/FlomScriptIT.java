@@ -34,7 +34,7 @@ class FlomScriptIT extends FlomScriptFixture {
         });
         assertThat(script.run("flom").exitStatus()).isEqualTo(97);
         assertThat(script.run("flom -p 1 -- true").exitStatus()).isEqualTo(99);
-        assertThat(script.run("flom --version").out()).contains("package version: 0.");
+        assertThat(script.run("flom --version").out()).containsPattern("package version: \\d");
     }
 
     @Test

@@ -27,8 +27,8 @@ class BadConfigurationTest {
                     flom.daemon.unicast-port           | -1           | 0 to 65535
                     flom.daemon.unicast-port           | 65536        | 0 to 65535
                     flom.daemon.unicast-port           | http         | 0 to 65535
-                    flom.daemon.multicast-address      | 192.0.2.1    | 224.0.0.0 to 239.255.255.255
-                    flom.daemon.multicast-address      | group        | 224.0.0.0 to 239.255.255.255
+                    flom.daemon.multicast-address      | 192.0.2.1    | 224.0.0.0/4 or ff00::/8
+                    flom.daemon.multicast-address      | group        | 224.0.0.0/4 or ff00::/8
                     flom.daemon.multicast-port         | 65536        | 0 to 65535
                     flom.daemon.lifespan               | 5s           | -2147483648 to 2147483647
                     flom.daemon.lifespan               | 2147483648   | -2147483648 to 2147483647

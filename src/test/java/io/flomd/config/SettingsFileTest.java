@@ -294,7 +294,7 @@ class SettingsFileTest {
         assertThatThrownBy(() -> start("a.yml", text, StandardCharsets.UTF_8)).isNotNull();
         assertThat(output)
                 .contains(key + " refers to ${" + name + "}, which has no value (")
-                .contains("a.yml", " - 2:", "Set it, or write \\${" + name + "} where")
+                .contains("a.yml", " - 2:", "Set it, or write \\${" + name + "} to use this text literally")
                 .doesNotContain("\tat ");
     }
 

@@ -73,7 +73,7 @@ class StartTest {
             }
             assertThat(get(context, "info").body())
                     .containsPattern("\"full\":\"([0-9a-f]{40}|unknown)\"")
-                    .contains("\"version\":\"0.");
+                    .containsPattern("\"version\":\"\\d+\\.\\d+\\.\\d+");
             assertThat(get(context, "flomconf").body())
                     .startsWith("[Daemon]/SocketName=''\n[Daemon]/Lifespan=-1\n")
                     .contains("[Network]/TcpKeepaliveProbes=6\n")
@@ -244,7 +244,7 @@ class StartTest {
             awaitLog(context);
             assertThat(output)
                     .contains("(peer ID a\\n2026-01-01T00:00:00.000Z ERROR forged \\r\\u001b[2J\\u009b31m\\u202e)")
-                    .contains("unlocks /a\\r\\u001b[2J");
+                    .contains("unlock /a\\r\\u001b[2J");
             assertThat(output.getOut().lines()).noneMatch(line -> line.startsWith("2026-01-01T00:00:00.000Z ERROR"));
             assertThat(output.getOut()).doesNotContain("\u001b", "\u009b", "\u202e", "\r");
         }

@@ -50,7 +50,7 @@ class LeaseEndMetersTest {
         assertThat(ended("expired")).as("held nothing any more").isEqualTo(1);
         assertThat(log)
                 .containsOnlyOnce("has vanished")
-                .contains("192.0.2.7 (nightly) has vanished", "free: /report and 1 more");
+                .contains("192.0.2.7 (nightly) has vanished", "released: /report and 1 more");
     }
 
     @Test

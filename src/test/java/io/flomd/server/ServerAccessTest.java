@@ -85,7 +85,7 @@ class ServerAccessTest {
             String request = TestClient.lockMessage("a.b", 5, true).replace("/></msg>", " process=\"me\"/></msg>");
             assertThat(client.send(request).receive()).contains("rc=\"0\"").doesNotContain("warning");
             other.acquire(new AcquireRequest(ResourceName.of("a.c"), LockMode.EX, 1, true, true, 0));
-            assertThat(client.send(request).receive()).contains("warning=\"'a.c' is held, too");
+            assertThat(client.send(request).receive()).contains("warning=\"'a.c' is also in use");
         }
         assertThat(server.seen).noneMatch(text -> text.startsWith("denied"));
     }
