@@ -76,7 +76,7 @@ flom:
     # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
     # Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
-    # cluster keeps its current zone.
+    # cluster keeps the zone stored in its lock table.
     # Allowed: empty (the server's time zone), or a time zone such as Europe/Rome, UTC or +01:00
     time-zone: ""
 
@@ -147,7 +147,7 @@ flom:
     # Allowed: 1s to 7d
     max-clock-difference: 10s
     # Highest table level (feature set) that this node allows; auto means the highest level that its release supports.
-    # To keep a rollback possible, set this to the current level before you upgrade. Allowed: auto, or 2 to 1000000
+    # To be able to roll back, set this to the current level before you upgrade. Allowed: auto, or 2 to 1000000
     max-level: auto
     # Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs
     # from the table on the majority of nodes. Allowed: 0s to 7d
@@ -170,15 +170,15 @@ flom:
     # Maximum number of messages per second from one source; 0 means no limit. Further messages are delayed. Taking a
     # lock counts as one message, and releasing it counts as another. Allowed: 0 to 1000000
     max-requests-per-source-per-second: 0
-    # Time within which a new connection must send its first complete message. Allowed: 10ms to 1h
+    # How long a new connection has to send its first complete message. Allowed: 10ms to 1h
     first-message-timeout: 10s
     # Maximum size of one client's unread responses, in bytes. A client that exceeds this limit is disconnected.
     # Allowed: 1024 to 1073741824
     max-pending-answer-bytes: 65536
-    # The server pauses reading from a connection while this many of its requests are unanswered. Allowed: 1 to 1000000
+    # The server stops reading from a connection while this many requests on it are unanswered. Allowed: 1 to 1000000
     max-unanswered-requests: 64
     # Maximum total size of all clients' unread responses, in bytes. When this limit is exceeded, the server disconnects
-    # clients that use more than their equal share. Allowed: auto, or 1024 to 1099511627776
+    # clients that use more than their fair share. Allowed: auto, or 1024 to 1099511627776
     max-pending-answer-bytes-total: auto
     # File permissions of the Unix domain socket. Allowed: permissions for owner, group and others, such as rwxrwx---
     socket-permissions: rwx------
@@ -215,7 +215,7 @@ flom:
   logging:
     # Maximum number of lines buffered while the log output is blocked. Allowed: 1 to 1000000
     max-queued-lines: 1000
-    # Maximum number of warnings or errors per second from one log statement. A single client address can use up to a
+    # Maximum number of warnings or errors per second from one log statement. A single client address gets at most a
     # quarter of this limit. Allowed: 1 to 1000000
     max-lines-per-second: 20
 
@@ -264,14 +264,14 @@ flom:
     # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
     # Directory in which the server stores a generated operator token at startup. The flom command finds the token only
-    # if this setting is auto. With auto, the server uses /run/flomd if it exists. Otherwise, the server uses flomd-USER
+    # if this is set to auto. With auto, the server uses /run/flomd if it exists. Otherwise, the server uses flomd-USER
     # in the temporary directory. Allowed: auto, empty (no local token), or the path of a directory
     token-directory: auto
     # Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false if a local proxy
     # forwards remote requests. Allowed: true or false
     trust-loopback: true
     # Number of distinct wrong tokens that one address is allowed to try per minute. Further attempts are delayed, and
-    # get status 429 if the token is wrong. Allowed: 1 to 1000000
+    # those with a wrong token get status 429. Allowed: 1 to 1000000
     max-wrong-tokens: 10
     # Maximum number of open event streams. Further requests get status 503. Allowed: 1 to 1000
     max-event-streams: 16

@@ -39,8 +39,7 @@ class ChartUpgradesTest {
             StatefulSet | flomd |                               | fullnameOverride: locks
             StatefulSet | locks |                               | {}
             """)
-    void rejectsUpgradeThatWouldLeaveOldWorkloadRunning(
-            String kind, String name, String spec, String values) {
+    void rejectsUpgradeThatWouldLeaveOldWorkloadRunning(String kind, String name, String spec, String values) {
         assertThatThrownBy(() -> Chart.renderValues(withOld(kind, name, RELEASE_LABELS, spec, values)))
                 .hasMessageContaining("the %s %s of this release already exists", kind, name)
                 .hasMessageContaining(
