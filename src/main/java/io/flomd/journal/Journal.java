@@ -226,7 +226,7 @@ public final class Journal {
         recent.add(event);
         ResourceName resource = event.resource();
         if (resource != null) {
-            histories.add(resource, event);
+            histories.add(event);
             if (changed != null && changed.add(resource.resource()) && changed.size() > MAX_CHANGED) {
                 changed = null;
             }

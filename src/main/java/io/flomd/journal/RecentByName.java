@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -14,26 +15,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the most recent items of each resource name, within a limit per name and a limit for all names together. When
  * the total limit is exceeded, all items of the least recently used name are evicted. The class also tracks the time up
- * to which items may be missing, so that readers can say how far back their answer is complete. Not thread-safe.
+ * to which items may be missing, so that readers can say how far back their answer is complete.
+ *
+ * <p>Under heavy load on many names, nearly every item is evicted before anybody reads it, and indexing it only takes
+ * processor time from the clients. In such an overload, new items wait in a backlog that retains only the latest ones.
+ * The backlog is indexed once per window and before each read, so readers still see the latest items.
+ *
+ * <p>Not thread-safe.
  */
 final class RecentByName<T> {
     /** The items of one name. */
     static final class Entry<T> {
         /** Oldest first. */
-        final Deque<T> items = new ArrayDeque<>(1);
+        final Deque<T> items = new ArrayDeque<>(2);
 
         /** Time of the last item that was dropped because of the limit per name; 0 if none was. */
         long droppedMicros;
     }
 
     /** Length of the window in which evictions are counted. */
-    static final long WINDOW_MICROS = 100_000;
+    static final long WINDOW_MICROS = 1_000_000;
 
     /** Fewer evictions per window cost too little to matter, even if the store is smaller. */
     static final int MIN_OVERLOAD = 1_000;
 
     private final int maxTotal;
     private final int maxPerName;
+    private final Function<T, ResourceName> nameOf;
     private final ToLongFunction<T> timeMicros;
     private final Runnable onNameLimit;
     private final Runnable onTotalLimit;
@@ -41,10 +49,12 @@ final class RecentByName<T> {
     /** The entry of each name, in access order. The least recently used name comes first. */
     private final Map<ResourceName, Entry<T>> byName = new LinkedHashMap<>(16, 0.75f, true);
 
+    /** The items that are not indexed yet, oldest first. */
+    private final Deque<T> backlog = new ArrayDeque<>();
+
     private int size;
     private long windowStartMicros;
     private int evictedInWindow;
-    private boolean skipsWhenOverloaded;
     private long completeSinceMicros;
 
     /**
@@ -56,31 +66,46 @@ final class RecentByName<T> {
     RecentByName(
             int maxTotal,
             int maxPerName,
+            Function<T, ResourceName> nameOf,
             ToLongFunction<T> timeMicros,
             long beginMicros,
             Runnable onNameLimit,
             Runnable onTotalLimit) {
         this.maxTotal = maxTotal;
         this.maxPerName = maxPerName;
+        this.nameOf = nameOf;
         this.timeMicros = timeMicros;
         this.completeSinceMicros = beginMicros;
         this.onNameLimit = onNameLimit;
         this.onTotalLimit = onTotalLimit;
     }
 
-    /** Lets this store skip new items during an {@linkplain #isOverloaded overload}, instead of evicting old ones. */
-    RecentByName<T> skippingWhenOverloaded() {
-        skipsWhenOverloaded = true;
-        return this;
-    }
-
-    void add(ResourceName name, T item) {
-        if (skipsWhenOverloaded && isOverloaded(timeMicros.applyAsLong(item))) {
-            markMissing(timeMicros.applyAsLong(item));
-            onTotalLimit.run();
+    void add(T item) {
+        long nowMicros = timeMicros.applyAsLong(item);
+        if (Math.abs(nowMicros - windowStartMicros) >= WINDOW_MICROS) {
+            windowStartMicros = nowMicros;
+            evictedInWindow = 0;
+            indexBacklog();
+        }
+        if (!isOverloaded()) {
+            index(item);
             return;
         }
-        Entry<T> entry = byName.computeIfAbsent(name, absent -> new Entry<>());
+        backlog.addLast(item);
+        if (backlog.size() > maxTotal) {
+            markMissing(timeMicros.applyAsLong(backlog.removeFirst()));
+            onTotalLimit.run();
+        }
+    }
+
+    private void indexBacklog() {
+        while (!backlog.isEmpty()) {
+            index(backlog.removeFirst());
+        }
+    }
+
+    private void index(T item) {
+        Entry<T> entry = byName.computeIfAbsent(nameOf.apply(item), absent -> new Entry<>());
         entry.items.addLast(item);
         size++;
         if (entry.items.size() > maxPerName) {
@@ -96,15 +121,8 @@ final class RecentByName<T> {
         }
     }
 
-    /**
-     * Whether as many items as this store can hold were already evicted in the current window. A new item would then be
-     * evicted before anybody could see it, so storing it would only take processor time from the clients.
-     */
-    private boolean isOverloaded(long nowMicros) {
-        if (Math.abs(nowMicros - windowStartMicros) >= WINDOW_MICROS) {
-            windowStartMicros = nowMicros;
-            evictedInWindow = 0;
-        }
+    /** Whether as many items as this store can hold were already evicted in the current window. */
+    private boolean isOverloaded() {
         return evictedInWindow >= Math.max(maxTotal, MIN_OVERLOAD);
     }
 
@@ -129,17 +147,20 @@ final class RecentByName<T> {
 
     /** Returns the time after which no item is missing, except for items dropped because of the limit per name. */
     long completeSinceMicros() {
+        indexBacklog();
         return completeSinceMicros;
     }
 
     /** Returns the items of the name, or null if it has none. This counts as a use of the name. */
     @Nullable
     Entry<T> get(ResourceName name) {
+        indexBacklog();
         return byName.get(name);
     }
 
     /** Returns the items of all matching names. This does not count as a use of the names. */
     List<Entry<T>> matching(Predicate<ResourceName> names) {
+        indexBacklog();
         return byName.entrySet().stream()
                 .filter(entry -> names.test(entry.getKey()))
                 .map(Map.Entry::getValue)

@@ -4,6 +4,7 @@ import io.flomd.resource.ResourceName;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 
 /** Keeps the recent events of each resource. All paths of a tree share one history. Not thread-safe. */
 final class ResourceHistories {
@@ -16,7 +17,14 @@ final class ResourceHistories {
      * @param beginMicros time at which recording starts, in microseconds since the epoch
      */
     ResourceHistories(int max, long beginMicros) {
-        events = new RecentByName<>(max, MAX_PER_RESOURCE, JournalEvent::atMicros, beginMicros, () -> {}, () -> {});
+        events = new RecentByName<>(
+                max,
+                MAX_PER_RESOURCE,
+                event -> Objects.requireNonNull(event.resource()).resource(),
+                JournalEvent::atMicros,
+                beginMicros,
+                () -> {},
+                () -> {});
     }
 
     /** Records that events up to this time may be missing. */
@@ -24,8 +32,9 @@ final class ResourceHistories {
         events.markMissing(untilMicros);
     }
 
-    void add(ResourceName name, JournalEvent event) {
-        events.add(name.resource(), event);
+    /** Adds an event, which must have a resource. */
+    void add(JournalEvent event) {
+        events.add(event);
     }
 
     History of(ResourceName name, long sinceMicros) {

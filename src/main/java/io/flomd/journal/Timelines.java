@@ -28,13 +28,14 @@ final class Timelines {
     Timelines(int max, long beginMicros, Consumer<TimelineLimit> onLimit) {
         this.beginMicros = beginMicros;
         this.longSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit);
-        this.shortSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit).skippingWhenOverloaded();
+        this.shortSpans = newStore(Math.max(1, max / 2), beginMicros, onLimit);
     }
 
     private static RecentByName<Span> newStore(int max, long beginMicros, Consumer<TimelineLimit> onLimit) {
         return new RecentByName<>(
                 max,
                 Math.min(max, MAX_PER_NAME),
+                Span::name,
                 Span::untilMicros,
                 beginMicros,
                 () -> onLimit.accept(TimelineLimit.SPANS_PER_NAME),
@@ -43,7 +44,7 @@ final class Timelines {
 
     void add(Span span) {
         boolean isLong = span.untilMicros() - span.fromMicros() >= LONG_MICROS;
-        (isLong ? longSpans : shortSpans).add(span.name(), span);
+        (isLong ? longSpans : shortSpans).add(span);
     }
 
     /** Records that spans that ended up to this time may be missing. */

@@ -3,53 +3,117 @@ package io.flomd.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.testing.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class RecentByNameTest {
     private static final int CAPACITY = RecentByName.MIN_OVERLOAD;
-    private static final long NOW = 1_000_000;
+    private static final int MAX_PER_NAME = 10;
     private static final ResourceName QUIET = ResourceName.of("quiet");
 
-    private int dropped;
-    private final RecentByName<Long> times =
-            new RecentByName<Long>(CAPACITY, 10, time -> time, 0, () -> {}, () -> dropped++).skippingWhenOverloaded();
+    private record Item(ResourceName name, long micros) {}
+
+    private long nowMicros = RecentByName.WINDOW_MICROS;
+    private int indexed;
+    private int evictions;
+    private final RecentByName<Item> store = newStore();
 
     @Test
-    void storesNewEntriesWhileLoadIsJustBelowLimit() {
-        addToDistinctNames(2 * CAPACITY - 1);
+    void returnsLatestItemDuringOverload() {
+        addToDistinctNames(10 * CAPACITY);
 
-        times.add(QUIET, NOW + 1);
+        Item latest = add(QUIET);
 
-        assertThat(times.get(QUIET).items).containsExactly(NOW + 1);
+        assertThat(store.get(QUIET).items).containsExactly(latest);
+        assertThat(store.completeSinceMicros()).isEqualTo(latest.micros - CAPACITY);
+        assertThat(evictions).isEqualTo(9 * CAPACITY + 1);
     }
 
     @Test
-    void dropsNewHistoryEntriesWhileTooManyResourcesAreActive() {
-        addToDistinctNames(2 * CAPACITY);
+    void stopsIndexingItemsDuringOverload() {
+        addToDistinctNames(10 * CAPACITY);
 
-        times.add(QUIET, NOW + 1);
-        times.add(QUIET, NOW + RecentByName.WINDOW_MICROS);
-
-        assertThat(times.get(QUIET).items).containsExactly(NOW + RecentByName.WINDOW_MICROS);
-        assertThat(times.completeSinceMicros()).isEqualTo(NOW + 1);
-        assertThat(dropped).isEqualTo(CAPACITY + 2);
+        assertThat(indexed).isEqualTo(2 * CAPACITY);
     }
 
     @Test
-    void keepsHistoryOfQuietResourceWhenAnotherResourceIsVeryBusy() {
-        for (int i = 0; i < 10 * CAPACITY; i++) {
-            times.add(ResourceName.of("busy"), NOW);
+    void resumesIndexingItemsAfterOverload() {
+        addToDistinctNames(10 * CAPACITY);
+        for (int window = 0; window < 2; window++) {
+            nowMicros += RecentByName.WINDOW_MICROS;
+            add(QUIET);
         }
 
-        times.add(QUIET, NOW);
+        assertThat(indexed).isEqualTo(3 * CAPACITY + 2);
+    }
 
-        assertThat(times.get(QUIET).items).containsExactly(NOW);
-        assertThat(dropped).isZero();
+    @Test
+    void keepsItemsOfQuietNameWhenAnotherNameIsVeryBusy() {
+        Item quiet = add(QUIET);
+
+        for (int i = 0; i < 10 * CAPACITY; i++) {
+            add(ResourceName.of("busy"));
+        }
+
+        assertThat(store.get(QUIET).items).containsExactly(quiet);
+        assertThat(evictions).isZero();
+    }
+
+    @Test
+    void returnsAllItemsOfPeriodReportedAsComplete() {
+        Seeds.checkEach(20, random -> {
+            RecentByName<Item> checked = newStore();
+            List<Item> added = new ArrayList<>();
+            for (int burst = 0; burst < 10; burst++) {
+                addBurst(random, checked, added);
+                if (random.nextBoolean()) {
+                    checkComplete(checked, added, added.get(added.size() - 1).name);
+                }
+            }
+        });
+    }
+
+    private void addBurst(Random random, RecentByName<Item> to, List<Item> added) {
+        nowMicros += random.nextLong(RecentByName.WINDOW_MICROS);
+        int names = 1 << random.nextInt(13);
+        for (int left = 1 + random.nextInt(5 * CAPACITY); left > 0; left--) {
+            Item item = new Item(ResourceName.of("name" + random.nextInt(names)), ++nowMicros);
+            added.add(item);
+            to.add(item);
+        }
+    }
+
+    private static void checkComplete(RecentByName<Item> checked, List<Item> added, ResourceName name) {
+        RecentByName.Entry<Item> entry = checked.get(name);
+        long sinceMicros = Math.max(checked.completeSinceMicros(), entry.droppedMicros);
+        assertThat(entry.items)
+                .endsWith(added.stream()
+                        .filter(item -> item.name.equals(name) && item.micros > sinceMicros)
+                        .toArray(Item[]::new));
+    }
+
+    private RecentByName<Item> newStore() {
+        return new RecentByName<>(
+                CAPACITY, MAX_PER_NAME, this::countIndexed, Item::micros, 0, () -> {}, () -> evictions++);
+    }
+
+    private ResourceName countIndexed(Item item) {
+        indexed++;
+        return item.name;
+    }
+
+    private Item add(ResourceName name) {
+        Item item = new Item(name, ++nowMicros);
+        store.add(item);
+        return item;
     }
 
     private void addToDistinctNames(int count) {
         for (int i = 0; i < count; i++) {
-            times.add(ResourceName.of("name" + i), NOW);
+            add(ResourceName.of("name" + i));
         }
     }
 }
