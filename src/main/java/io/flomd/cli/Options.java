@@ -63,7 +63,7 @@ final class Options {
     static final Option.Flag QUIET = add(own(OptionGroup.WAIT, "quiet").flag("Print nothing if the lock is busy."));
     static final Option.Int BUSY_STATUS = add(own(OptionGroup.WAIT, "busy-status")
             .byDefault("98")
-            .integer(Argument.N, "The exit status if the lock is busy."));
+            .integer(Argument.N, "The exit status when the lock is busy."));
     static final Option.Text STATUS = add(own(OptionGroup.WAIT, "status")
             .usedBy(
                     Action.RUN,
@@ -98,7 +98,7 @@ final class Options {
             .longTime("Block other clients for at least this long."));
     static final Option.Choice<KeepIf> KEEP_IF = add(own(OptionGroup.COMMAND, "keep-if")
             .byDefault("always")
-            .choice(KeepIf.values(), "Whether --keep also applies if the command fails."));
+            .choice(KeepIf.values(), "Apply --keep always, or only if the command succeeds."));
     static final Option.Choice<OnLost> ON_LOST = add(own(OptionGroup.COMMAND, "on-lost")
             .key(FlomConfKey.ON_LOST)
             .byDefault("terminate")
@@ -154,11 +154,11 @@ final class Options {
             .text(Argument.NAME_OR_TOKEN, "Revoke a lock from its holder (needs --reason)."));
     static final Option.Flag CONSOLE = add(own(OptionGroup.OPERATE, "console")
             .selects(Action.CONSOLE)
-            .flag("Print a link to the web console, including an operator token."));
+            .flag("Print a web console link that contains an operator token."));
     static final Option.Flag QUIESCE_EXIT = add(ofFlom(OptionGroup.OPERATE, "quiesce-exit")
             .letter('x')
             .selects(Action.QUIESCE_EXIT)
-            .flag("Shut the server down when all holders have finished."));
+            .flag("Shut down the server once all locks are released."));
     static final Option.Flag IMMEDIATE_EXIT = add(ofFlom(OptionGroup.OPERATE, "immediate-exit")
             .letter('X')
             .selects(Action.IMMEDIATE_EXIT)
@@ -205,7 +205,7 @@ final class Options {
     static final Option.Text NETWORK_INTERFACE = add(ofFlom(OptionGroup.NETWORK, "network-interface")
             .letter('n')
             .key(FlomConfKey.NETWORK_INTERFACE)
-            .text(Argument.INTERFACE, "The interface for discovery and link-local addresses."));
+            .text(Argument.INTERFACE, "The interface used for discovery and for link-local addresses."));
     static final Option.Int DISCOVERY_ATTEMPTS = add(ofFlom(OptionGroup.NETWORK, "discovery-attempts")
             .letter('D')
             .key(FlomConfKey.DISCOVERY_ATTEMPTS)
@@ -215,7 +215,7 @@ final class Options {
             .letter('I')
             .key(FlomConfKey.DISCOVERY_TIMEOUT)
             .byDefault("500ms")
-            .integer(Argument.TIME, "The timeout of each discovery query."));
+            .integer(Argument.TIME, "The timeout for each discovery query."));
     static final Option.Int DISCOVERY_TTL = add(ofFlom(OptionGroup.NETWORK, "discovery-ttl")
             .key(FlomConfKey.DISCOVERY_TTL)
             .byDefault("1")

@@ -28,7 +28,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param port Port for traffic between nodes, unless the member list specifies one.
  * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on
  *     its own address from the member list.
- * @param secret Shared secret of at least 16 characters that authenticates the nodes. A secret or an SSL bundle is
+ * @param secret Shared secret that authenticates the nodes (at least 16 characters). A secret or an SSL bundle is
  *     required unless all nodes use loopback addresses.
  * @param bundle Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
  * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks held by that node's

@@ -90,7 +90,7 @@ public final class FlomProperties {
      * @param advertisedAddress Host name or address that the server announces to clients. By default, the server
      *     announces the address that it listens on.
      * @param maxDatagramsPerSecond Maximum number of datagrams read per second. The kernel buffers or drops the rest.
-     * @param maxRepliesPerSecond Maximum number of replies per second, in total.
+     * @param maxRepliesPerSecond Maximum number of replies per second to all addresses combined.
      * @param maxRepliesPerSourcePerSecond Maximum number of replies per second to one address.
      */
     @ConfigurationProperties("flom.discovery")
@@ -143,11 +143,11 @@ public final class FlomProperties {
      * @param allowedHosts Names accepted in the Host header, in addition to IP addresses, localhost and this host's
      *     name.
      * @param maxListings Maximum number of lock listings served concurrently. Further requests get status 503.
-     * @param maxHttpConnections Maximum number of HTTP connections. At the limit, a new connection replaces the one
+     * @param maxHttpConnections Maximum number of HTTP connections. At this limit, each new connection evicts the one
      *     that has been idle longest.
      * @param idleTimeout Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be
-     *     shorter.
-     * @param stopTimeout How long the server waits for running HTTP requests at the end of a shutdown.
+     *     shorter than this.
+     * @param stopTimeout How long active HTTP requests have to finish at the end of a shutdown.
      */
     @ConfigurationProperties("flom.http")
     public record Http(
@@ -200,15 +200,15 @@ public final class FlomProperties {
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
      * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
-     *     command finds the token only if this is set to auto. With auto, the server uses /run/flomd if it exists.
+     *     command finds the token only if the value is auto. The server then uses /run/flomd if it exists.
      *     Otherwise, the server uses flomd-USER in the temporary directory.
      * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
      * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further
-     *     attempts are delayed, and those with a wrong token get status 429.
+     *     attempts are delayed, and fail with status 429 if the token is wrong.
      * @param maxEventStreams Maximum number of open event streams. Further requests get status 503.
      * @param maxKeptEvents Number of events that the server retains so that interrupted event streams can resume. The
-     *     same limit applies to resource histories and to timelines.
+     *     same limit also applies to resource histories and timelines.
      * @param environmentName Label that the console shows for this environment, such as Production.
      * @param environmentColor Color of the environment label. In YAML, quote a value that starts with #.
      */

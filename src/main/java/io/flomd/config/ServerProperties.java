@@ -15,14 +15,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxMessageBytes Maximum size of a client message, in bytes.
  * @param maxConnections Maximum number of open connections. Further connections are closed immediately.
  * @param maxConnectionsPerSource Maximum number of open connections from one source; 0 means no limit.
- * @param maxHandshakesPerSource Maximum number of connections from one source that have not yet sent a complete
+ * @param maxHandshakesPerSource Per-source limit on connections that have not yet sent a complete
  *     message; 0 means no limit.
  * @param maxRequestsPerSourcePerSecond Maximum number of messages per second from one source; 0 means no limit. Further
  *     messages are delayed. Taking a lock counts as one message, and releasing it counts as another.
- * @param firstMessageTimeout How long a new connection has to send its first complete message.
+ * @param firstMessageTimeout How long the server waits for a new connection's first complete message.
  * @param maxPendingAnswerBytes Maximum size of one client's unread responses, in bytes. A client that exceeds this
  *     limit is disconnected.
- * @param maxUnansweredRequests The server stops reading from a connection while this many requests on it are
+ * @param maxUnansweredRequests The server pauses reading from a connection when this many of its requests are
  *     unanswered.
  * @param maxPendingAnswerBytesTotal Maximum total size of all clients' unread responses, in bytes. When this limit is
  *     exceeded, the server disconnects clients that use more than their fair share.
@@ -30,11 +30,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix
  *     domain socket are always accepted.
  * @param drainTimeout How long the server waits for lock holders to finish during a shutdown. If the value is 0, a
- *     signal stops the server immediately, whereas a shutdown message or an HTTP drain request makes it wait
+ *     signal stops the server immediately, but after a shutdown message or an HTTP drain request, the server waits
  *     indefinitely for holders.
  * @param eventLoops Number of threads that serve connections; auto means half the number of processors.
  * @param transport Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most
- *     containers block io_uring, and the server then fails to start.
+ *     containers block io_uring, which prevents the server from starting.
  * @param nodeId Number that this node includes in every session ID.
  */
 @ConfigurationProperties("flom.server")

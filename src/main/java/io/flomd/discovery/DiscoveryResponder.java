@@ -179,7 +179,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
                 ? ". This host has no "
                         + (isIpv6
                                 ? "IPv6 address: use a group such as 239.255.0.1"
-                                : "IPv4 address:" + " use a group such as ff08::1")
+                                : "IPv4 address: use a group such as ff08::1")
                         + ", or disable discovery (flom.discovery.enabled=false)"
                 : "";
     }

@@ -136,7 +136,7 @@ final class MembershipProbe {
                         fatalErrors.onFatalError(
                                 "the log",
                                 new IllegalStateException(
-                                        "Ratis closed the Raft log; see its log messages" + " for the cause"));
+                                        "Ratis closed the Raft log; see its log messages for the cause"));
                         return;
                     }
                 }

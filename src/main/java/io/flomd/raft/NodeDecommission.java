@@ -39,7 +39,7 @@ record NodeDecommission(ReplicatedStateMachine machine, NodeLinks links, Boolean
             pause(
                     startNanos,
                     MemberIds.nameOf(id) + " was not removed: "
-                            + (state.isEmpty() ? "it has not disconnected its" + " clients" : state));
+                            + (state.isEmpty() ? "it has not disconnected its clients" : state));
         }
     }
 

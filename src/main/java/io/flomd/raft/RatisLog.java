@@ -242,7 +242,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             socket.bind(address);
         } catch (IOException e) {
             throw new StartRefusedException("cannot listen on cluster port " + port + " at "
-                    + (host == null ? "all" + " addresses" : host) + ": " + e.getMessage());
+                    + (host == null ? "all addresses" : host) + ": " + e.getMessage());
         }
     }
 

@@ -114,7 +114,7 @@ public final class MessageReader {
         FlomMessage message = reader.next();
         if (message == null) {
             throw new MalformedMessageException(
-                    NOT_XML, "a datagram of " + length + " bytes contains no complete" + " message");
+                    NOT_XML, "a datagram of " + length + " bytes contains no complete message");
         }
         if (reader.isInsideMessage() || reader.next() != null) {
             throw new MalformedMessageException(UNEXPECTED_CONTENT, "a datagram contains more than one message");

@@ -108,7 +108,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                                         "addClusterMember",
                                         "Adds a node with an empty disk, which may be a former member")
                                 .takes(NAME, ADDRESS),
-                        request -> "is adding node " + request.get(NAME) + " at " + request.get(ADDRESS),
+                        request -> "adds node " + request.get(NAME) + " at " + request.get(ADDRESS),
                         (log, request) -> log.add(request.get(NAME), request.get(ADDRESS))),
                 changeRoute(
                         ApiRoute.delete(
@@ -116,7 +116,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                                         "removeClusterMember",
                                         "Removes a node from the cluster, after its clients have finished")
                                 .takes(NAME),
-                        request -> "is removing node " + request.get(NAME),
+                        request -> "removes node " + request.get(NAME),
                         // The removed node will show this text as the reason for its removal.
                         (log, request) -> log.remove(
                                 request.get(NAME),
@@ -125,7 +125,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                 changeRoute(
                         ApiRoute.put("/cluster/leader", "setClusterLeader", "Makes another node the leader")
                                 .takes(NODE),
-                        request -> "is transferring leadership to node " + request.get(NODE),
+                        request -> "transfers leadership to node " + request.get(NODE),
                         (log, request) -> log.lead(request.get(NODE))));
     }
 

@@ -42,7 +42,7 @@ class ClusterHandlersTest {
         assertThat(answer.body().path("members").path(1).path("address").asString())
                 .isEqualTo("host2:28016");
         assertThat(api.seen).contains("changed cluster");
-        assertThat(events()).contains("cluster-changed", "is adding node n2 at host2:28016: new disk (operator)");
+        assertThat(events()).contains("cluster-changed", "adds node n2 at host2:28016: new disk (operator)");
         assertThat(api.askAsOperator("PUT", "/api/v1/cluster/leader?node=n2&reason=upgrade")
                         .body()
                         .path("leader")
@@ -51,7 +51,7 @@ class ClusterHandlersTest {
         assertThat(api.askAsOperator("DELETE", "/api/v1/cluster/members/n2?reason=gone")
                         .status())
                 .isEqualTo(200);
-        assertThat(events()).contains("is transferring leadership to node n2: upgrade", "is removing node n2: gone");
+        assertThat(events()).contains("transfers leadership to node n2: upgrade", "removes node n2: gone");
         assertThat(log.removal).isEqualTo("operator: gone");
     }
 
@@ -65,7 +65,7 @@ class ClusterHandlersTest {
         }
         await().until(() -> api.disconnects.get() == 1);
         others.countDown();
-        await().until(() -> events().contains("is adding node n2 at host2:28016: new disk (operator)"));
+        await().until(() -> events().contains("adds node n2 at host2:28016: new disk (operator)"));
     }
 
     @Test
