@@ -25,7 +25,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxUnansweredRequests The server pauses reading from a connection when this many of its requests are
  *     unanswered.
  * @param maxPendingAnswerBytesTotal Maximum total size of all clients' unread responses, in bytes. When this limit is
- *     exceeded, the server disconnects clients that use more than their fair share.
+ *     exceeded, the server disconnects clients that use more than an equal share of it.
  * @param socketPermissions File permissions of the Unix domain socket.
  * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix
  *     domain socket are always accepted.

@@ -93,8 +93,8 @@ class HostTokenTest {
         assertThat(answer.statusCode()).isEqualTo(401);
         assertThat(answer.body())
                 .contains(
-                        "this request requires a token with the reader role: send the value of flom.admin.reader-token"
-                                + " as 'Authorization: Bearer TOKEN', or, to use the console, run flom --console");
+                        "this request requires a token with the reader role: send the reader token"
+                                + " (flom.admin.reader-token or its file) as 'Authorization: Bearer TOKEN', or, to use the console, run flom --console");
     }
 
     private String roleOf(String token) throws IOException, InterruptedException {
