@@ -19,7 +19,7 @@ class TidyTest {
     private Path project;
 
     @Test
-    void projectSourceViolatesNoTidyRule() {
+    void findsNoTidyRuleViolationsInThisProject() {
         Path root = Path.of("").toAbsolutePath();
         assertThat(root.resolve("src/main/java/io/flomd/table/LockTable.java")).exists();
         assertThat(TidyRules.findings(root)).isEmpty();
@@ -61,7 +61,7 @@ class TidyTest {
     }
 
     @Test
-    void flagsSystemTagOnUnitTestButNotOnIntegrationTest() throws IOException {
+    void allowsOnlyIntegrationTestsToBeTaggedAsSystemTests() throws IOException {
         String tag = "@Tag" + "(\"system\")\n";
         write("src/test/java/io/flomd/table/AIT.java", tag);
         write("src/test/java/io/flomd/table/ATest.java", tag);

@@ -44,7 +44,7 @@ class AccessRulesTest {
 
     /** No-break spaces occur in rules that were copied from a web page. */
     @Test
-    void treatsNoBreakSpaceAsSeparator() {
+    void treatsNonBreakingSpaceAsSeparator() {
         AccessRules rules = AccessRules.of(List.of("deny\u00A0resource=/prod/*\u00A0from=192.0.2.7\u00A0"));
         assertThat(rules.decide(lock(someone("192.0.2.7"), "/prod/a")).allowed())
                 .isFalse();
@@ -137,7 +137,7 @@ class AccessRulesTest {
                     deny resource=units        ; units[5]       ; true
                     deny resource=units[*]     ; units[6]       ; false
                     """)
-    void deniesLockOnPathOrSetThatContainsAForbiddenResource(String rule, String name, boolean allowed) {
+    void deniesLockOnPathOrResourceSetThatContainsAForbiddenResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())
@@ -152,7 +152,7 @@ class AccessRulesTest {
                     allow resource=red|green   ; red.blue       ; false
                     allow resource=red.*       ; red.blue       ; true
                     """)
-    void allowRuleMustCoverWholeRequestedResource(String rule, String name, boolean allowed) {
+    void deniesAccessWhenRuleAllowsOnlyPartOfRequestedResource(String rule, String name, boolean allowed) {
         assertThat(AccessRules.of(List.of(rule, "deny"))
                         .decide(lock(someone("192.0.2.7"), name))
                         .allowed())

@@ -35,7 +35,7 @@ class ListingTest {
 
     @ParameterizedTest
     @EnumSource(ListingFormat.class)
-    void listingCostGrowsLinearlyWithNumberOfLocks(ListingFormat format) {
+    void costOfListingLocksGrowsLinearlyWithTheirNumber(ListingFormat format) {
         fill(0, MANY / 4);
         listed(format);
         long few = bytesTaken(format);

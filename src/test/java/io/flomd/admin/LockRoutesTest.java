@@ -144,7 +144,7 @@ class LockRoutesTest {
 
     /** The filter must also work for a resource that spans several pages. */
     @Test
-    void filtersHoldersAndWaitersByProcessPrefix() {
+    void filtersHoldersAndWaitersByPrefixOfProcessName() {
         SessionInfo unknown = new SessionInfo("tcp", "test", null, 0);
         LockSession anna = server.engine.open(unknown.identifiedAs(null, "anna@web1 job[7]"), effect -> {});
         LockSession annabel = server.engine.open(unknown.identifiedAs(null, "annabel@web1 job[8]"), effect -> {});

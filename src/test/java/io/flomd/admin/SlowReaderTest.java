@@ -120,7 +120,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void completedListingDoesNotCountTowardsLimitOnConcurrentListings() throws IOException {
+    void doesNotCountFinishedListingTowardsLimitOnConcurrentListings() throws IOException {
         for (int i = 0; i < 3 * MOST; i++) {
             await().atMost(LONG).until(() -> answer("/locks?prefix=r10999").startsWith("HTTP/1.1 200 "));
             assertThat(answer("/locks/!")).startsWith("HTTP/1.1 404 ");

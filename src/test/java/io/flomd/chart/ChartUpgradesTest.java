@@ -93,7 +93,7 @@ class ChartUpgradesTest {
                 "{helm.sh/chart: flomd-console-1.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}",
                 "{helm.sh/chart: web-1.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}"
             })
-    void ignoresUnrelatedWorkloadsInTheNamespace(String labels) {
+    void upgradeCheckIgnoresUnrelatedWorkloadsInTheNamespace(String labels) {
         assertThat(Chart.renderValues(withOld("Deployment", "web", labels, "", "{}"))
                         .plain())
                 .containsKey("StatefulSet/flomd");

@@ -146,7 +146,7 @@ class ChartValuesTest {
         "guarded, port-forward svc/flomd 28015 8080",
         "everything, 'get svc locks-of-everybody-external -o jsonpath='"
     })
-    void installNotesShowHowToAcquireALock(String mode, String part) {
+    void explainsHowToAcquireALockInHelmInstallNotes(String mode, String part) {
         assertThat(Chart.install(Chart.values(mode)))
                 .contains(part)
                 .contains("-r /first -- echo got it")

@@ -58,7 +58,7 @@ class RestrictedProfileTest {
     }
 
     @Test
-    void meetsRestrictedProfileWhenPodUsesDefaultServiceAccount() {
+    void podMeetsRestrictedSecurityProfileWhenItUsesDefaultServiceAccount() {
         RenderedChart chart = Chart.renderValues("serviceAccount: {create: false}");
         assertThat(chart.every(ServiceAccount.class)).isEmpty();
         assertThat(server(chart).getServiceAccountName()).isEqualTo("default");

@@ -58,7 +58,7 @@ class SecretsTest {
      * running those hooks, so it cannot restore an old secret.
      */
     @Test
-    void firstInstallCreatesSecretsInHelmHooksInsteadOfManifest() {
+    void createsSecretsThroughHelmHooksOnFirstInstall() {
         RenderedChart chart = renderInCluster("cluster: {enabled: true}", "");
         assertThat(hooks(chart))
                 .containsExactlyInAnyOrder(

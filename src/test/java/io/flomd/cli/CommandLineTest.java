@@ -141,7 +141,7 @@ class CommandLineTest {
     }
 
     @Test
-    void treatsEmDashAfterEndOfOptionsAsCommandName() throws CommandFailure {
+    void acceptsEmDashAsCommandNameWhenItFollowsDoubleHyphen() throws CommandFailure {
         assertThat(CommandLine.parse(new String[] {"--", "\u2014"}).words()).containsExactly("\u2014");
     }
 
@@ -222,7 +222,7 @@ class CommandLineTest {
                 "--tls-check-peer-id=yes | ERROR: TLS check peer id can not be specified without full TLS configuration. |"
                         + " Configuration is not valid, cannot go on!",
             })
-    void reportsInvalidValuesLikeOriginalFlom(String args, String out, String err) {
+    void reportsInvalidOptionValuesLikeOriginalFlom(String args, String out, String err) {
         List<String> all = new java.util.ArrayList<>(List.of(args.split(" ")));
         all.addAll(List.of("--", "true"));
         CommandRun run = CommandRun.of(all.toArray(new String[0]));

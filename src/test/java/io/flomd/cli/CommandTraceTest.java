@@ -27,7 +27,7 @@ class CommandTraceTest {
     Path dir;
 
     @Test
-    void tracesEachDiscoveryAttemptLikeOriginalFlom() {
+    void writesSameTraceLinesAsOriginalFlomDuringDiscovery() {
         long begin = System.nanoTime();
         CommandRun run = CommandRun.in(
                 dir, TRACE, "-A", "239.255.77.2", "-P", "31199", "-n", "lo", "-d", "0", "-D", "7", "--", "true");

@@ -63,7 +63,7 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void usesValidClassDataArchive() throws Exception {
+    void usesCdsArchiveWhenItIsValid() throws Exception {
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isTrue();
         // The script must not disable the JIT compiler with -Xint here, because a TLS handshake would then take
@@ -102,21 +102,21 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoresClassDataArchiveAfterJarIsReplaced() throws Exception {
+    void ignoresCdsArchiveAfterJarIsReplaced() throws Exception {
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
     }
 
     @Test
-    void ignoresClassDataArchiveAfterJvmIsReplaced() throws Exception {
+    void ignoresCdsArchiveAfterJvmIsReplaced() throws Exception {
         Files.writeString(java, "# another one\n", StandardOpenOption.APPEND);
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
     }
 
     @Test
-    void ignoresTruncatedClassDataArchive() throws Exception {
+    void runsCommandWithoutCdsArchiveWhenArchiveIsTruncated() throws Exception {
         try (RandomAccessFile file = new RandomAccessFile(archive().toFile(), "rw")) {
             file.setLength(file.length() / 2);
         }
@@ -125,14 +125,14 @@ class FlomArchiveIT extends FlomScriptFixture {
     }
 
     @Test
-    void ignoresClassDataArchiveWhenItsChecksumFileIsMissing() throws Exception {
+    void ignoresCdsArchiveWhenItsChecksumFileIsMissing() throws Exception {
         Files.delete(dir.resolve("flom.sum"));
         assertThat(run()).isEqualTo(RAN);
         assertThat(usedTheArchive()).isFalse();
     }
 
     @Test
-    void runsEvenIfClassDataArchiveIsUnreadable() throws Exception {
+    void runsEvenIfJvmCannotReadCdsArchive() throws Exception {
         // Create an archive that the script considers valid but the JVM cannot read. This happens if "java" is a
         // wrapper that now starts a different JVM.
         Files.delete(archive());

@@ -70,7 +70,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void tellsCommandWhichSetElementWasLocked() throws IOException {
+    void tellsCommandWhichElementOfResourceSetWasLocked() throws IOException {
         Path out = dir.resolve("out");
         CommandRun run = CommandRun.at(
                 port,
@@ -89,7 +89,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void leavesFlomElementVariableUnsetForSimpleResource() {
+    void doesNotSetFlomElementEnvironmentVariableForSimpleLock() {
         Path out = dir.resolve("out");
         CommandRun.at(port, "-r", "foo", "--", "sh", "-c", "echo $# \"${FLOM_ELEMENT-unset}\" > " + out, "sh");
         assertThat(out).hasContent("0 unset");
@@ -244,7 +244,7 @@ class FlomCommandTest {
     }
 
     @Test
-    void quiesceAndImmediateShutdownOptionsStopTheServer() {
+    void stopsServerWithEitherGracefulOrImmediateShutdownOption() {
         CommandRun quiesce = CommandRun.at(port, "-x");
         assertThat(quiesce).isEqualTo(new CommandRun(0, "Starting FLoM daemon quiesce shutdown...\n", ""));
         await().untilAsserted(() -> assertThat(server.seen).contains("shut down in order"));

@@ -78,7 +78,7 @@ class FlomProcessIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"-c \"$u\"", "-s \"$u\"", "-T \"$u\""})
-    void rejectsPathThatLocaleCannotEncode(String option) throws Exception {
+    void rejectsFilePathThatCannotBeEncodedInCurrentLocale(String option) throws Exception {
         CommandRun run = new FlomScript(dir, server.address().getPort())
                 .run(
                         "u=$(printf '/tmp/\\303\\274')",
@@ -142,7 +142,7 @@ class FlomProcessIT {
     }
 
     @Test
-    void ignoredSignalDoesNotStopCommand() throws Exception {
+    void keepsCommandRunningOnSignalThatFlomWasToldToIgnore() throws Exception {
         Path child = dir.resolve("child");
         Path go = dir.resolve("go");
         FlomProcess flom = flom(

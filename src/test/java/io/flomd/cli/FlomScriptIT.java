@@ -44,7 +44,7 @@ class FlomScriptIT extends FlomScriptFixture {
     }
 
     @Test
-    void javaOptionsInEnvironmentReachCommandButNotFlomItself() throws Exception {
+    void passesJavaOptionVariablesToCommandWithoutApplyingThemToFlom() throws Exception {
         String agent = "-agentpath:/nonexistent.so";
         assertThat(script.run(
                         "export JAVA_TOOL_OPTIONS=" + agent + " _JAVA_OPTIONS=-Da=b JDK_JAVA_OPTIONS=-Dc=d",

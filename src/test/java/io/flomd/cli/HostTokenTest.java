@@ -187,7 +187,7 @@ class HostTokenTest {
     }
 
     @Test
-    void revokingLockIsForbiddenWhenAdminTokenDirectoryIsNotSet() {
+    void refusesToRevokeLockWhenAdminTokenDirectoryIsNotSet() {
         try (ConfigurableApplicationContext without = start("")) {
             port = without.getEnvironment().getRequiredProperty("local.server.port");
             CommandRun run = flom("--release=1", "--reason=x");

@@ -180,7 +180,7 @@ class KilledFlomIT {
     }
 
     @Test
-    void canKeepCommandRunningAfterFlomIsKilled() throws Exception {
+    void keepsCommandRunningAfterFlomIsKilledIfConfiguredToContinue() throws Exception {
         String done = "echo yes > " + dir.resolve("done");
         String child = script(
                 "child.sh",

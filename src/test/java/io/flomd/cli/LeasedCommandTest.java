@@ -136,7 +136,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void takeOptionPrintsKeyForReleasingLockLater() {
+    void printsReleaseKeyWhenLockIsAcquiredWithTakeOption() {
         CommandRun first = flom("-r", "/deploy", "--take");
         assertThat(first.exitStatus()).isZero();
         assertThat(first.err()).isEmpty();
@@ -151,20 +151,20 @@ class LeasedCommandTest {
     }
 
     @Test
-    void takingLockOnResourceSetPrintsTheAssignedElement() {
+    void printsAssignedElementWhenTakingLockOnResourceSet() {
         CommandRun first = flom("-r", "red.green", "--take");
         assertThat(first.out()).matches("\\S{22,64} red\n");
         assertThat(flom("--release-key", first.out())).isEqualTo(new CommandRun(0, "", ""));
     }
 
     @Test
-    void takeOptionHoldsLockOnlyForGivenDuration() {
+    void releasesLockAfterDurationGivenInTakeOption() {
         assertThat(flom("-r", "/deploy", "--take=1s").exitStatus()).isZero();
         await().until(() -> isFree("/deploy"));
     }
 
     @Test
-    void acquiringLeasedLockFailsWhenItIsAlreadyHeld() {
+    void takeOptionFailsWithBusyStatusWhenLockIsAlreadyHeld() {
         assertThat(flom("-r", "/deploy", "--take").exitStatus()).isZero();
         CommandRun busy = flom("-r", "/deploy", "-o", "0", "--take");
         assertThat(busy.asTheOriginal())

@@ -242,7 +242,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void commandsCanRunUnderParentLockUntilItIsReleased() throws Exception {
+    void runsCommandsWithChildLocksOnlyWhileParentLockIsHeld() throws Exception {
         String key = flom("-r", "/prod", "--take").out();
         Job deploy = job("-r", "/prod/db", "--under", key);
         assertThat(Files.readString(deploy.file())).contains("FLOM_RESOURCE=/prod/db\n");
@@ -265,7 +265,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void commandWaitingForChildLockFailsWhenParentLockIsReleased() throws Exception {
+    void stopsWaitingForChildLockAndFailsWhenParentLockIsReleased() throws Exception {
         String key = flom("-r", "/stage", "--take").out();
         String inner = "/stage~" + token("/stage") + "/db";
         Job first = job("-r", "/stage/db", "--under", key);
@@ -283,7 +283,7 @@ class LockScenariosTest {
 
     /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
-    void nestedCommandCanReuseForciblyAcquiredLock() throws Exception {
+    void nestedCommandCanReuseLockThatOuterCommandTookByForce() throws Exception {
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -294,7 +294,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void forciblyAcquiredLockExpiresAfterHoldTime() throws Exception {
+    void appliesMaximumHoldTimeToLockAcquiredWithTakeOverOption() throws Exception {
         Job urgent = job("-r", "/brief", "--take-over", "--reason=test", "--hold=1s", "--on-lost=continue");
 
         assertThat(flom("-r", "/brief", "--", "true").exitStatus()).isZero();
@@ -303,7 +303,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void doesNotRevokeLockWhenAccessRulesDenyTakeover() throws Exception {
+    void refusesToTakeLockFromItsHolderWhenAccessRulesForbidIt() throws Exception {
         LockSession holder = Objects.requireNonNull(service.getBean(LockEngine.class)
                 .open(new SessionInfo("tcp", "192.0.2.1:4711", null, 0), effect -> {}));
         holder.acquire(new AcquireRequest(ResourceName.of("/operators"), LockMode.EX, 1, false, true, 0));
@@ -348,7 +348,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsTakeoverWhenResourceCreationIsDisabled() {
+    void rejectsTakeOverOptionWhenResourceCreationIsDisabled() {
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
                         .err())
                 .endsWith("a takeover always creates the resource if it does not exist\n");
@@ -416,7 +416,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void locksRequestedElementsOfAResourceSet() throws Exception {
+    void acquiresRequestedElementsOfAResourceSet() throws Exception {
         String phones = "phone1.phone2.phone3";
         Job two = job("-r", phones, "-q", "2");
         assertThat(Files.readString(two.file())).contains("FLOM_ELEMENT=phone1 phone2\n");
@@ -449,7 +449,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void newRequestReplacesWaitingRequestOfSameGroup() throws Exception {
+    void replacesWaitingRequestWhenNewOneHasSameGroupOption() throws Exception {
         Job running = job("-r", "/production");
         CompletableFuture<CommandRun> old = waiter("/production", 0, "--group=web", "--", "true");
         CompletableFuture<CommandRun> next = CompletableFuture.supplyAsync(
@@ -488,7 +488,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void waitingCommandPrintsWhoHoldsLockWhenRunInCiPipeline() throws Exception {
+    void printsLockHolderWhileWaitingIfCiEnvironmentVariableIsSet() throws Exception {
         Job running = job("-r", "/busy");
         String[] waiter = {"-r", "/busy", "-o", "1s", "--", "true"};
         String news = "flom: resource '/busy': waiting for ";
@@ -518,7 +518,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void cliCanForciblyAcquireAHeldLock() throws Exception {
+    void takesLockFromCurrentHolderWhenRunWithTakeOverOption() throws Exception {
         Path order = dir.resolve("order");
         Job running = job("-r", "/live", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/live", 0, "--", "sh", "-c", "echo usual >> " + order);
@@ -567,7 +567,7 @@ class LockScenariosTest {
 
     /** If a takeover gets no answer, the service may still have granted the lock, so the client must release it. */
     @Test
-    void sendsReleaseAfterUnansweredTakeoverRequest() throws Exception {
+    void clientSendsReleaseWhenItsRequestToTakeLockByForceGetsNoAnswer() throws Exception {
         List<String> requests = new CopyOnWriteArrayList<>();
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
@@ -603,7 +603,7 @@ class LockScenariosTest {
     }
 
     @Test
-    void javaClientSupportsChildLocksAndLeaseHandover() throws Exception {
+    void javaClientCanAcquireChildLockAndHandItsLeaseToAnotherClient() throws Exception {
         String key;
         try (FlomClient client = client()) {
             HeldLock stage = client.acquire(LockRequest.ofText("/program"));

@@ -102,7 +102,7 @@ class NameHintsTest {
                 "IO.flomd.Server",
                 "a.b.SH",
             })
-    void warnsThatNameWithDotsIsASetRatherThanASingleLock(String set) {
+    void warnsThatNameWithDotsIsAResourceSetRatherThanASingleLock(String set) {
         int elements = set.split("\\.").length;
         assertThat(SetHint.of(set))
                 .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
@@ -115,7 +115,7 @@ class NameHintsTest {
         "emulator-5554.emulator-5556, emulator5554.emulator5556",
         "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
     })
-    void warnsThatSetElementsCannotContainHyphensOrUnderscores(String name, String set) {
+    void warnsThatElementsOfResourceSetCannotContainHyphensOrUnderscores(String name, String set) {
         assertThat(SetHint.of(name))
                 .isEqualTo("flom: '" + name
                         + "' is a single lock, because set elements can contain only letters and digits; -r " + set
@@ -140,7 +140,7 @@ class NameHintsTest {
     }
 
     @Test
-    void warningAboutDotsInResourceNameCanBeTurnedOff() throws IOException {
+    void userCanTurnOffWarningAboutDotsInResourceName() throws IOException {
         String hint = SetHint.of("backup.lock") + "\n";
         assertThat(errOf("backup.lock")).startsWith(hint);
         assertThat(errOf("backup.lock", "--name-hint=no")).doesNotContain("set of");

@@ -75,7 +75,7 @@ class NamedLocksTest {
                 "-r n[4] -l PR | n[4] EX 1 | resource 'n[4]' has no modes",
                 "-r /a -q 2 | /a EX 1 | resource '/a' has no units",
             })
-    void warnsAboutMisleadingUseOfModeAndQuantityOptions(String args, String locks, String warning)
+    void warnsWhenModeOrQuantityOptionIsIgnoredOrAppliesToEveryResource(String args, String locks, String warning)
             throws CommandFailure {
         assertThat(resolve(args)).isEqualTo(locks);
         assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("flom: warning: " + warning);

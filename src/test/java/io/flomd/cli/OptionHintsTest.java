@@ -76,12 +76,12 @@ class OptionHintsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-o3600", "-i3600", "-I3600", "--heartbeat=0"})
-    void doesNotWarnWhenTimeNeedsNoUnit(String option) {
+    void doesNotWarnAboutMissingTimeUnitForShortOptionsOrZero(String option) {
         assertThat(withoutServer(option).err()).doesNotContain("warning");
     }
 
     @Test
-    void warnsThatLeadingSlashTurnsSemaphoreNameIntoSingleLock() {
+    void warnsThatNameWithLeadingSlashMeansSingleLockNotSemaphore() {
         assertThat(CommandRun.of("-s", "/nonexistent/socket", "-d", "0", "-r", "/teams/red[2]", "--take")
                         .err())
                 .startsWith(

@@ -91,7 +91,7 @@ class OptionReferenceTest {
     }
 
     @Test
-    void manualListsEveryConfigurationKeyWithItsOption() throws IOException {
+    void documentsEveryConfigurationKeyAndItsOptionInTheManual() throws IOException {
         Map<String, String> keysBySection = new LinkedHashMap<>();
         for (Option option : Options.ALL) {
             if (option.key != null) {

@@ -47,7 +47,7 @@ class OuterCommandTest {
                 "(" + INNER + " | cat) & sleep 600 | cat",
                 "(" + INNER + " &)"
             })
-    void doesNotTreatBackgroundFlomAsNestedCommand(String command) throws IOException {
+    void doesNotAssumeOuterFlomWaitsForFlomRunningInBackground(String command) throws IOException {
         assertThat(waiting(command, null)).isNull();
     }
 

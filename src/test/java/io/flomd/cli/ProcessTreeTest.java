@@ -18,7 +18,7 @@ class ProcessTreeTest {
     }
 
     @Test
-    void returnsProcessStartTimeOnlyIfParentPidMatches() {
+    void returnsStartTimeOnlyIfProcessIsChildOfGivenParent() {
         long self = ProcessHandle.current().pid();
         long parent = ProcessHandle.current().parent().orElseThrow().pid();
         assertThat(ProcessTree.startTimeOfChild(self, parent)).isNotNull().isEqualTo(ProcessTree.startTime(self));

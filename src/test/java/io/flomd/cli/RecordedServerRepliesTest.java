@@ -50,7 +50,7 @@ class RecordedServerRepliesTest {
     Path dir;
 
     @TestFactory
-    Stream<DynamicTest> handlesRecordedServerRepliesLikeOriginalFlom() throws IOException {
+    Stream<DynamicTest> behavesLikeOriginalFlomWhenGivenRecordedServerReplies() throws IOException {
         JsonNode recording;
         try (var in = getClass().getResourceAsStream(RECORDING)) {
             recording = JsonMapper.builder().build().readTree(in);

@@ -59,7 +59,7 @@ class RequestFailuresTest {
     }
 
     @Test
-    void namesShutdownAsPossibleCauseWhenServerDropsRequest() {
+    void errorMessageExplainsWhyServerMayHaveDroppedRequest() {
         assertThat(causeFrom(new ScriptedServer.Close()))
                 .isEqualTo(
                         "resource '/backup': server HOST:PORT closed the connection without a response: it is shutting"

@@ -60,7 +60,7 @@ class ServerSearchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "--lease"})
-    void commandStartedDuringOutageWaitsForServerToReturn(String lease) throws Exception {
+    void waitsForUnreachableServerToReturnAndThenRunsCommand(String lease) throws Exception {
         Path ran = dir.resolve("ran");
         try (TestServer next = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
                 ServerPlace place = new ServerPlace(0)) {
@@ -102,7 +102,7 @@ class ServerSearchTest {
     }
 
     @Test
-    void releasingLockByKeyDoesNotAutoStartServer() {
+    void doesNotAutoStartServerToReleaseLockByKey() {
         String key = "--release-key=" + "k".repeat(22);
         CommandRun atSocket = CommandRun.in(dir, Map.of(), key);
         CommandRun atPort = CommandRun.in(

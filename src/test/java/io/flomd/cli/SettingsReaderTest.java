@@ -129,7 +129,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void settingsListingHasOneLineForEachKeyOfOriginalFlom() {
+    void printsOneLineForEachSettingOfOriginalFlom() {
         long ours = Stream.of(
                         FlomConfKey.NAME_HINT,
                         FlomConfKey.SHOW_URL,

@@ -93,7 +93,7 @@ class ShowCommandTest {
      * address.
      */
     @Test
-    void requiresTrustedCertificateBeforeSendingToken(@TempDir Path folder) throws Exception {
+    void doesNotSendTokenToServerWithUntrustedCertificate(@TempDir Path folder) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 TlsIdentity.load(new TestAuthority(folder).files("flomd"))
@@ -121,7 +121,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void mineOptionFiltersLockListByCurrentUser() {
+    void listsOnlyLocksOfCurrentUserWhenMineFlagIsGiven() {
         CommandRun.of("--show-url", url, "--show", "--mine");
         CommandRun.of("--show-url", url, "--show", "/a", "--mine");
         String user = System.getProperty("user.name") + "@";
@@ -130,7 +130,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void repeatsListingInWatchModeUntilRequestFails() {
+    void keepsPollingInWatchModeUntilServerStopsAnswering() {
         answersLeft.set(1);
         CommandRun run = CommandRun.of("--show-url", url, "--show", "--watch");
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -166,7 +166,7 @@ class ShowCommandTest {
     }
 
     @Test
-    void explainsUnknownResourceAndHttpFailures() {
+    void explainsErrorWhenResourceDoesNotExistOrHttpRequestFails() {
         CommandRun none = CommandRun.of("--show-url", url, "--show", "none");
         assertThat(none)
                 .isEqualTo(new CommandRun(

@@ -81,7 +81,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void emptyLockListWarnsThatNodeIsCutOffFromCluster() throws IOException {
+    void warnsThatNodeIsCutOffFromClusterEvenWhenNoLocksAreListed() throws IOException {
         assertThat(table("{\"cutOffMillis\":90000,\"resources\":[],\"unknown\":[1]}", 80))
                 .containsExactly(
                         "This node is cut off from its cluster. The list is 1m30s old.",
@@ -89,7 +89,7 @@ class TerminalViewsTest {
     }
 
     @Test
-    void describesReleaseResultInSentences() throws IOException {
+    void printsWhoHeldReleasedLockAndWhoHoldsItNow() throws IOException {
         String released =
                 "\"released\":{\"name\":\"/a\",\"heldMillis\":61000,\"client\":{\"process\":\"ci@web1 job[7]\"}}";
         String waiter = "{\"client\":{\"address\":\"192.0.2.7\"}}";

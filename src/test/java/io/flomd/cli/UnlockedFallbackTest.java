@@ -61,7 +61,7 @@ class UnlockedFallbackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"red.green.blue", "_s_invoice[1]"})
-    void refusesToRunWithoutLockWhenCommandNeedsValueFromServer(String name) {
+    void refusesToRunWithoutLockWhenResourceNeedsServerToAssignAnElement(String name) {
         CommandRun run = flom(FreePorts.one(), "-r " + name);
 
         assertThat(run.exitStatus()).isEqualTo(99);

@@ -80,7 +80,7 @@ class ChildLocksTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void revokingTheParentRevokesItsChildrenAtOnce(boolean hasLease) throws Exception {
+    void revokesChildLockImmediatelyWhenParentLockIsRevoked(boolean hasLease) throws Exception {
         HeldLock child = client(hasLease).acquire(DB.under(client(true).acquire(PROD)));
 
         revoke(PROD);
@@ -113,7 +113,7 @@ class ChildLocksTest extends ClientFixture {
      * name directly.
      */
     @Test
-    void childLocksOfOldAndNewClientsExcludeEachOther() throws Exception {
+    void childLockConflictsWithSameLockRequestedInOldNameFormat() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
@@ -126,7 +126,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void releasingParentPreservesMinimumHoldTimeOfChild() throws Exception {
+    void keepsChildLockForItsMinimumHoldTimeAfterParentIsReleased() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(PROD);
         client.acquire(DB.under(parent).keepFor(Duration.ofHours(1))).release();
@@ -148,7 +148,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void pathOutsideParentLockIsAllowedOnlyIfParentIsOptional() throws Exception {
+    void allowsPathOutsideParentLockOnlyIfParentIsOptional() throws Exception {
         FlomClient owner = client(true);
         owner.acquire(PROD);
         String key = owner.key().orElseThrow();

@@ -128,7 +128,7 @@ class ClientInterruptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"unix", "tcp"})
-    void interruptDuringAcquireCausesNoExceptionOtherThanInterruptedException(String kind) throws Exception {
+    void acquireThrowsOnlyInterruptedExceptionWhenThreadIsInterrupted(String kind) throws Exception {
         try (FlomClient client = client(kind)) {
             int interrupted = 0;
             for (int round = 1; round <= ROUNDS; round++) {

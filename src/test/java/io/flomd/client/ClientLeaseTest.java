@@ -219,7 +219,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void acquiresLockEvenIfObserverThrowsWhileRequestIsSent() throws Exception {
+    void acquiresLockEvenIfClientObserverThrows() throws Exception {
         AtomicInteger failures = new AtomicInteger();
         ClientObserver observer = new ClientObserver() {
             @Override
@@ -296,7 +296,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void tellsServerToEndLostLeaseOnceOutageIsOver() throws Exception {
+    void endsLostLeaseOnServerOnceServerIsReachableAgain() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             List<LockLoss> losses = losses(client.acquire(REQUEST));
             firstPlace.freeze();

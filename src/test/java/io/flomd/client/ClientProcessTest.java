@@ -29,7 +29,7 @@ class ClientProcessTest {
     }
 
     @Test
-    void omitsProcessDescriptionWhenFencingTokensAreDisabled() {
+    void disablesProcessDescriptionTogetherWithFencingTokens() {
         ServerAddress server = new ServerAddress.Tcp("127.0.0.1", 1);
         assertThat(ClientSettings.builder(server).withoutTokens().build().process())
                 .isNull();

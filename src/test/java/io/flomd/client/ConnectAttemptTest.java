@@ -149,7 +149,7 @@ class ConnectAttemptTest {
 
     /** The client holds no locks. If it did, close() would wait for a server in order to release them. */
     @Test
-    void closingClientAbortsAttemptToOpenLease() throws Exception {
+    void abortsAttemptToOpenLeaseWhenClientIsClosed() throws Exception {
         try (HangingServer place = new HangingServer("tcp")) {
             FlomClient client = new FlomClient(ClientSettings.builder(place.address)
                     .lease(HOUR)

@@ -120,7 +120,7 @@ class ConnectionPoolTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same", "/tree/branch/leaf", "/tree", "_s_q[1]", "_S_q[1]", "_t_%S#ffffff[1]"})
-    void usesSeparateConnectionWhenLocksCannotShareOne(String second) throws Exception {
+    void usesSeparateConnectionForConflictingLockOrSequenceOrTimestamp(String second) throws Exception {
         HeldLock plain = acquire("plain");
         HeldLock same = acquire("same");
         HeldLock branch = acquire("/tree/branch");
@@ -221,7 +221,7 @@ class ConnectionPoolTest {
     }
 
     @Test
-    void reusesConnectionAfterRefusalButNotAfterTimeout() throws InterruptedException {
+    void reusesConnectionAfterLockWasBusyButNotAfterWaitTimedOut() throws InterruptedException {
         client.acquire(LockRequest.of("r")).release();
         try (FlomClient other = client();
                 HeldLock held = other.acquire(LockRequest.of("r"))) {

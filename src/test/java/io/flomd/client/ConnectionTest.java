@@ -66,7 +66,7 @@ class ConnectionTest {
     }
 
     @Test
-    void keepsCloseListenerWhenThreadsRaceForPooledConnection() throws Exception {
+    void notifiesNewOwnerOfCloseWhenConnectionIsTakenWhileBeingAddedToPool() throws Exception {
         ConnectionPool idle = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < 2_000; round++) {
@@ -101,7 +101,7 @@ class ConnectionTest {
     }
 
     @Test
-    void notifiesAllLossListenersWhenSomeThrow() throws InterruptedException {
+    void notifiesAllListenersOfLostLockEvenIfSomeThrow() throws InterruptedException {
         CompletableFuture<LockLoss> told = new CompletableFuture<>();
         try (ScriptedServer server = new ScriptedServer(granted(7), new Await(), new Close());
                 FlomClient client = new FlomClient(settings(server))) {

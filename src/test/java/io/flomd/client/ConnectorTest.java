@@ -121,7 +121,7 @@ class ConnectorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "127.0.0.1", "::ffff:127.0.0.1", "127.1", ""})
-    void triesUnreadyNodeOnlyOnceHoweverItsAddressIsSpelled(String spelling) throws Exception {
+    void discoveryDoesNotRetryUnreadyNodeUnderAnotherSpellingOfItsAddress(String spelling) throws Exception {
         first.engine.close();
         String notReady = answer(spelling, firstPort);
         try (ScriptedResponder responder =

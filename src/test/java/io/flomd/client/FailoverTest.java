@@ -102,7 +102,7 @@ class FailoverTest {
     }
 
     @Test
-    void failsOverBeforeAnswerTimeoutExpires() throws Exception {
+    void failsOverFromFrozenNodeBeforeAnswerTimeoutExpires() throws Exception {
         firstPlace.freeze();
         try (FlomClient client = new FlomClient(settings()
                 .answerTimeout(Duration.ofSeconds(6))
@@ -218,7 +218,7 @@ class FailoverTest {
      * replace the newer one.
      */
     @Test
-    void resentRequestDoesNotReplaceNewerRequestOfSameGroup() throws Exception {
+    void doesNotReplaceNewerRequestWithOlderOneResentAfterFailover() throws Exception {
         try (FlomClient client = client();
                 FlomClient other =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", secondPlace.port())))) {
@@ -419,7 +419,7 @@ class FailoverTest {
     }
 
     @Test
-    void tryAcquireRetriesWhenClientSeemsToBlockItselfAfterFailover() throws Exception {
+    void tryAcquireRetriesAfterFailoverWhenLockSeemsHeldBySameClient() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending);
                 // The client "itself" has the same process description as "client". Its lock therefore looks like a

@@ -153,7 +153,7 @@ class FlomClientTest {
     }
 
     @Test
-    void sendsModeQuantityAndLifespanOfRequest() throws InterruptedException {
+    void sendsLockRequestOptionsToServer() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client = client(server)) {
             client.acquire(LockRequest.of("/a/b")
@@ -300,7 +300,7 @@ class FlomClientTest {
     }
 
     @Test
-    void keepsAtMostMaxIdleConnections() throws InterruptedException {
+    void keepsNoMoreIdleConnectionsThanConfigured() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(granted(1));
                 FlomClient client = new FlomClient(settings(server)
                         .maxIdleConnections(1)
@@ -316,7 +316,7 @@ class FlomClientTest {
     }
 
     @Test
-    void releaseWaitsLimitedTimeForServerToCloseConnection() throws InterruptedException {
+    void waitsUpToCloseTimeoutForServerToDisconnectAfterReleasingLock() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0), new ScriptedServer.Linger(3000));
                 FlomClient client = new FlomClient(
                         settings(server).closeTimeout(Duration.ofMillis(200)).build())) {
@@ -340,7 +340,7 @@ class FlomClientTest {
     }
 
     @Test
-    void requestsRollbackOfSequenceNumberOnlyIfSequenceIsTransactional() throws InterruptedException {
+    void asksServerToRollBackOnlyTransactionalSequences() throws InterruptedException {
         try (ScriptedServer server = new ScriptedServer(first(0));
                 FlomClient client = client(server)) {
             assertThat(client.acquire(LockRequest.of("_S_x[1]")).rollback()).isTrue();

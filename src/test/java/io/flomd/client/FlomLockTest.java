@@ -161,7 +161,7 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void locksThatDifferOnlyInTimeoutOrLifespanAreEqual() {
+    void ignoresTimeoutAndResourceLifespanWhenComparingLocks() {
         LockRequest request = LockRequest.of("r");
         Lock longer = client.lock(request.keepingUnusedFor(Duration.ofHours(1)));
         Lock plain = client.lock(request.waitingAtMost(LIMIT));

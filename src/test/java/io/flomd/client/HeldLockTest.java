@@ -77,7 +77,7 @@ class HeldLockTest extends ClientFixture {
     }
 
     @Test
-    void refusesToExtendLockWhenClientHasNoLease() throws Exception {
+    void refusesToExtendHoldTimeOfLockWhenClientHasNoLease() throws Exception {
         HeldLock lock = client.acquire(JOB);
         assertThatThrownBy(() -> lock.extend(LIMIT))
                 .isInstanceOf(IllegalStateException.class)

@@ -41,7 +41,7 @@ class LeaseLockHandleTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void detachingFromLeaseWithdrawsWaitingRequests(boolean isDisconnected) throws Exception {
+    void withdrawsWaitingRequestsWhenClientDetachesFromLease(boolean isDisconnected) throws Exception {
         HeldLock busy = other.acquire(REQUEST);
         FlomClient client = new FlomClient(settings(30).build());
         client.acquire(LockRequest.of("left"));
@@ -174,7 +174,7 @@ class LeaseLockHandleTest extends ClientFixture {
     }
 
     @Test
-    void lockAcquiredWithTryLockExpiresAfterGivenHoldTime() throws Exception {
+    void lockExpiresAfterHoldTimePassedToTryLock() throws Exception {
         try (FlomClient client = new FlomClient(settings(60).build())) {
             FlomLock lock = client.lock("r");
             assertThat(lock.tryLock(30_000, 500, TimeUnit.MILLISECONDS)).isTrue();

@@ -221,7 +221,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void waitsForPendingReplyBeforeCleaningUpRefusedRequest() {
+    void waitsForPendingReplyBeforeReleasingLocksOfRefusedRequest() {
         reach(State.QUEUED, COMPOUND.holdFor(MINUTE));
         notification(LeaseAnswer.HELD);
         send();
@@ -237,7 +237,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void staleReplyDoesNotConfirmHoldTimeExtension() {
+    void doesNotTreatReplyToEarlierRequestAsConfirmationOfExtendedHoldTime() {
         reach(State.HELD, PLAIN.holdFor(MINUTE));
         send();
         machine.extend(MINUTE, ++now);

@@ -89,7 +89,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void cancellingOneCallbackDoesNotAffectAnother() throws Exception {
+    void otherCallbackStillReceivesLockWhenOneCallbackIsCancelled() throws Exception {
         FlomClient client = client(true);
         List<Function<CompletableFuture<HeldLock>, CompletableFuture<?>>> receivers = List.of(
                 lock -> lock.thenAccept(this::work),
@@ -116,7 +116,7 @@ class LockFutureTest extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void releasesLockWhenCallbackNeverRuns(boolean isRunAsync) throws Exception {
+    void releasesLockWhenAsyncCallbackIsCancelledOrRejectedByExecutor(boolean isRunAsync) throws Exception {
         FlomClient client = client(true);
         Function<Executor, CompletableFuture<Integer>> start = executor -> isRunAsync
                 ? client.runAsync(REQUEST, this::work, executor)
@@ -222,7 +222,7 @@ class LockFutureTest extends ClientFixture {
     }
 
     @Test
-    void cancellingChainedFutureCancelsOriginalFuture() throws Exception {
+    void cancelsOriginalFutureWhenChainedFutureIsCancelled() throws Exception {
         CompletableFuture<HeldLock> future = client(true).acquireAsync(REQUEST);
         await().atMost(LIMIT).until(future::isDone);
         future.thenAcceptAsync(this::work, never -> {}).cancel(true);

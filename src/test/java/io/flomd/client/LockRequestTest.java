@@ -30,7 +30,7 @@ class LockRequestTest {
     }
 
     @Test
-    void enforcesSameOptionLimitsAsLockTable() {
+    void limitsPriorityAndLengthOfGroupAndReasonAsLockTableDoes() {
         assertThat(LockRequest.MAX_PRIORITY).isEqualTo(AcquireOptions.MAX_PRIORITY);
         assertThat(LockRequest.MAX_GROUP_LENGTH).isEqualTo(AcquireOptions.MAX_LABEL_LENGTH);
         assertThat(LockRequest.MAX_REASON_LENGTH).isEqualTo(AcquireOptions.MAX_REASON_LENGTH);

@@ -85,7 +85,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void locksWithDifferentRandomNamesNeverBlockEachOther() {
+    void holdsLocksOnManyDifferentRandomNamesWithoutConflict() {
         Set<String> texts = RandomLockNames.texts(new Random(30), LOCKS);
         // Leave out texts that start with a slash. They are paths, so they conflict with their ancestors and
         // descendants, and with the same text without the slash.
@@ -102,7 +102,7 @@ class ManyLocksTest {
     }
 
     @Test
-    void leaksNoConnectionsAfterConcurrentRefusals() throws Exception {
+    void clientLeaksNoConnectionsWhenManyThreadsAreRefusedABusyLock() throws Exception {
         try (FlomClient other = client();
                 HeldLock held = other.acquire(LockRequest.of("r"))) {
             List<CompletableFuture<Void>> all = new ArrayList<>();

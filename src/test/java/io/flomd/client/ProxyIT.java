@@ -84,7 +84,7 @@ class ProxyIT {
     }
 
     @Test
-    void notifiesHolderWhenProxyHangs() throws Exception {
+    void tellsHolderThatLockIsLostWhenProxyHangs() throws Exception {
         try (FlomClient holder = client(ClientObserver.NONE)) {
             HeldLock lock = holder.acquire(LockRequest.of("/backup"));
             CompletableFuture<LockLoss> told = new CompletableFuture<>();

@@ -73,7 +73,7 @@ class RefusalsTest {
     }
 
     @Test
-    void reportsInternalErrorWhenServerSendsTwoImmediateAnswersToOneRequest() {
+    void reportsInternalErrorWhenServerSendsTwoInitialAnswersToOneRequest() {
         assertFailsWith(ReturnCode.INTERNAL_ERROR, first(ReturnCode.LOCK_ENQUEUED.code()), first(ReturnCode.OK.code()));
     }
 

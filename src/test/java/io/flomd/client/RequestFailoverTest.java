@@ -197,7 +197,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriedRequestWithReasonRecognizesItsOwnLock() {
+    void recognizesOwnLockOnRetryEvenIfRequestIncludesReasonText() {
         for (String reason : List.of("hotfix", "new disks ".repeat(20))) {
             RequestFailover failover = sent(REQUEST.withReason(reason).notWaiting());
             failover.onNoAnswer("a", 3, BEGIN);
@@ -213,7 +213,7 @@ class RequestFailoverTest {
     }
 
     @Test
-    void retriesWhenLockMayBeHeldByItsOwnEarlierAttempt() {
+    void retriesBusyLockWhenUnansweredEarlierAttemptMayHaveAcquiredIt() {
         LockNotAcquiredException own = busy(Reason.BUSY, SETTINGS.process());
         RequestFailover failover = sent(REQUEST.notWaiting());
         assertThat(failover.isBlockedByOwnGrant(own)).isFalse();

@@ -44,7 +44,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void holdsNoLocksAfterRequestFails(boolean hasLease) throws Exception {
+    void holdsNoneOfTheLocksWhenRequestForSeveralLocksFails(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         FlomClient client = client(hasLease);
         assertThat(client.tryAcquire(A.and(B).notWaiting())).isEmpty();
@@ -98,7 +98,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void partlyGrantedRequestDoesNotDeadlockWithHigherPriorityWaiter(boolean hasLease) throws Exception {
+    void requestHoldingOneOfTwoLocksDoesNotDeadlockWithHigherPriorityWaiter(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both =
                 client(hasLease).acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b")));
@@ -147,7 +147,7 @@ abstract class SeveralLocksContract extends ClientFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keepsOtherLockWhenOneLockIsReleasedEarly(boolean hasLease) throws Exception {
+    void releasesOneLockOfARequestWithoutReleasingTheOther(boolean hasLease) throws Exception {
         HeldLock both = client(hasLease).acquire(A.and(B));
 
         both.parts().get(0).release();
@@ -160,7 +160,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     }
 
     @Test
-    void leaveMethodCancelsWaitingRequestButKeepsHeldLock() throws Exception {
+    void keepsHeldLockButStopsWaitingWhenClientClosesWithoutUnlocking() throws Exception {
         client(false).acquire(B);
         FlomClient client = client(true);
         client.acquire(LockRequest.ofText("mine"));

@@ -67,7 +67,7 @@ class SeveralLocksFallbackTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void reportsDeadlockWhenServerIsTooOldToUpgradeReadLock(boolean hasLease) throws Exception {
+    void throwsDeadlockExceptionWhenReaderRequestsWriteLockFromOldServer(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
         HeldLock read = client.acquire(A.withMode(LockMode.PR).ownedByThread());
 

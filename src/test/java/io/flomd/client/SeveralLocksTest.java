@@ -25,7 +25,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void holdTimeAppliesToAllLocksInRequest() throws Exception {
+    void appliesMinimumHoldTimeToAllLocksInRequest() throws Exception {
         FlomClient client = client(true);
         HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();
@@ -58,7 +58,7 @@ class SeveralLocksTest extends SeveralLocksContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newRequestReplacesOverlappingRequestOfSameGroup(boolean hasLease) throws Exception {
+    void newRequestReplacesWaiterWithSameGroupNameAndOverlappingLocks(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         CompletableFuture<HeldLock> older =
                 client(hasLease).acquireAsync(A.and(B).withGroup("main"));
@@ -95,7 +95,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void reusesOneConnectionForSuccessiveCompoundRequests() throws Exception {
+    void reusesOneConnectionForSuccessiveRequestsForSeveralLocks() throws Exception {
         FlomClient client = client(false);
         for (int i = 0; i < 3; i++) {
             client.acquire(A.and(B)).release();
@@ -104,7 +104,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void receivesLongNamesOfGrantedSetElementsWithoutTruncation() throws Exception {
+    void receivesLongElementNamesOfResourceSetsWithoutTruncation() throws Exception {
         LockRequest sets = LockRequest.of("a" + "x".repeat(399) + ".y");
         for (String first : List.of("b", "c")) {
             sets = sets.and(LockRequest.of(first + "x".repeat(399) + ".y"));
@@ -130,14 +130,14 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void rejectsCompoundRequestThatExceedsMessageSizeLimit() {
+    void rejectsRequestForSeveralLocksThatExceedsMessageSizeLimit() {
         LockRequest large = A.and(LockRequest.ofText("/" + "x".repeat(2_200))).keepFor(Duration.ofMinutes(1));
 
         assertRefused(() -> client(true).acquireUninterruptibly(large), "at most 16 locks and a size of 3000 bytes");
     }
 
     @Test
-    void rejectsDuplicateOrOverlappingNames() {
+    void rejectsRequestWithDuplicateOrNestedResourceNames() {
         assertRefused(() -> A.and(A), "resource 'a' is named twice: name it once");
         assertRefused(
                 () -> LockRequest.of("n[5]").and(LockRequest.of("n[5]").withQuantity(2)),
@@ -156,7 +156,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void clientAndLockTableAgreeOnMaximumNumberOfLocks() {
+    void clientAndLockTableAgreeOnMaximumNumberOfLocksPerRequest() {
         assertThat(SeveralLocks.MAX_PARTS).isEqualTo(Compound.MAX_PARTS);
     }
 
@@ -170,7 +170,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void holdTimeSetOnOneLockAppliesToAllLocksAcquiredWithIt() throws Exception {
+    void appliesNewHoldTimeToAllLocksThatWereAcquiredTogether() throws Exception {
         FlomClient client = client(true);
         HeldLock both = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)));
         HeldLock first = both.parts().get(0);

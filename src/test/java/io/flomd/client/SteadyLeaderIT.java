@@ -58,7 +58,7 @@ class SteadyLeaderIT {
     }
 
     @Test
-    void electedClientStaysLeaderUntilItResignsAndAnotherTakesOver() {
+    void leaderChangesOnlyWhenCurrentLeaderResigns() {
         await().atMost(LIMIT).until(() -> leading() == 1);
         await().during(Duration.ofMinutes(1))
                 .atMost(Duration.ofMinutes(2))

@@ -89,7 +89,7 @@ class ClusterStateTest {
      * from the recovery.
      */
     @Test
-    void clusterRecoveryAdvancesFencingTokenOnlyOnce() {
+    void advancesFencingTokenOnlyOnceWhenClusterRecoveryIsRepeated() {
         begin();
         List<LockCommand> all = locks(1, 1, "r", "s", "t");
         table.apply(1, entry(1, 1, commands(1, 1, 1, all.subList(0, 2))));
@@ -151,7 +151,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void heartbeatAtTheMomentOfLeaseExpiryKeepsNodeAlive() {
+    void keepsNodeAliveWhenItsHeartbeatArrivesJustAsItsLeaseExpires() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE, renew(1, 1), expire(1, 1), expire(2, 1)));
@@ -161,7 +161,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void leaderChangeRestartsLeaseTimeOfEveryNode() {
+    void restartsLeaseTimerOfEveryNodeWhenLeaderChanges() {
         begin();
         table.apply(1, entry(1, LEASE - 1, renew(2, 1)));
         table.apply(2, start(2));
@@ -170,7 +170,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void loweringLeaseDurationDoesNotShortenExistingNodeLeases() {
+    void doesNotShortenExistingNodeLeasesWhenLeaseDurationIsLowered() {
         begin();
         table.apply(2, start(2, LEASE / 5));
         table.apply(2, entry(2, 1, renew(1, 1)));
@@ -181,7 +181,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void rejoiningNodeLosesTheLocksThatItHeldBefore() {
+    void nodeLosesItsLocksWhenItRejoinsCluster() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, 2, open("a", 1), open("a", 3)));
@@ -193,7 +193,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void snapshotIncludesNodesAndTheirLeases() {
+    void snapshotIncludesNodesAndTheirMembershipLeases() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         ClusterState restored = ClusterState.restore(table.segments(), (command, itsEffects) -> {});
@@ -205,7 +205,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void ignoresRemovalOfNodeWhoseLeaseIsStillValid() {
+    void ignoresRemovalOfNodeWhoseMembershipLeaseIsStillValid() {
         begin();
         table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
         table.apply(1, entry(1, LEASE - 1, bar("a", "ada: old")));
@@ -246,7 +246,7 @@ class ClusterStateTest {
     }
 
     @Test
-    void rejectsEntryWithUnknownVersionOrOperation() {
+    void rejectsRaftLogEntryWithUnknownVersionOrOperation() {
         begin();
         byte[] laterVersion = entry(1, 1);
         laterVersion[0] = 6;

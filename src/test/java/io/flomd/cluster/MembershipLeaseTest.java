@@ -37,7 +37,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void outdatedHeartbeatDoesNotResumePausedLease() {
+    void ignoresConfirmationOfHeartbeatSentBeforeLeaseWasPaused() {
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);
         monotonicMicros++;
         long beforePause = lease.beginHeartbeat(LEASE);
@@ -53,7 +53,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void pausedLeaseExpiresAfterItsUsualDuration() {
+    void nodeMembershipLeaseStillExpiresWhileItIsPaused() {
         lease.pause(LEASE);
         monotonicMicros += 3_999;
         assertThat(lease.isPaused()).isTrue();
@@ -63,7 +63,7 @@ class MembershipLeaseTest {
     }
 
     @Test
-    void outOfOrderHeartbeatReplyDoesNotShortenMembershipLease() {
+    void doesNotShortenMembershipLeaseWhenHeartbeatRepliesArriveOutOfOrder() {
         long first = lease.beginHeartbeat(LEASE);
         monotonicMicros += 500;
         lease.onConfirmed(lease.beginHeartbeat(LEASE), LEASE);

@@ -70,7 +70,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void abortsRunningSnapshotWhenNewOneStarts() {
+    void invalidatesPartlyReadSnapshotWhenNewSnapshotStarts() {
         begin();
         Iterator<byte[]> first = shadow.segments();
         first.next();
@@ -110,7 +110,7 @@ class SnapshotReplicaTest {
     }
 
     @Test
-    void computesTableDigestOnlyAfterSnapshotInProgressHasFinished() {
+    void waitsForSnapshotToFinishBeforeComputingLockTableChecksum() {
         begin();
         lock("r");
         Iterator<byte[]> snapshot = shadow.segments();

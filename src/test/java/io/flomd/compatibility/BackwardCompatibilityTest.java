@@ -68,7 +68,7 @@ class BackwardCompatibilityTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void settingsKeepReleasedKeysAndDefaults(Release release) throws IOException {
+    void keepsSettingNamesAndDefaultsOfEarlierReleases(Release release) throws IOException {
         String file = "application.yml";
         release.lines(file, Files.readAllLines(Path.of(file)));
         Set<String> missing = Today.settings(new FileSystemResource(release.file(file)));

@@ -31,7 +31,7 @@ class DeprecatedApiTest {
     }
 
     @Test
-    void deprecatedGettersMatchEncodedMessage() {
+    void deprecatedVerbAndStepGettersReturnValuesSentOnTheWire() {
         assertThat(List.of(
                         new FlomMessage.LockRequest("p", "a", 5, true, 1, true, 0, false),
                         new FlomMessage.LockAnswer(24, null, 0, null, null),

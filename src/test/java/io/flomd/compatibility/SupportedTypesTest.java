@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Each public type of the client library is either listed as supported, or marked as internal. */
 class SupportedTypesTest {
     @Test
-    void clientDocumentationListsExactlyTheSupportedTypes() throws Exception {
+    void clientDocumentationListsAllPublicJavaTypesExceptInternalOnes() throws Exception {
         String page = Files.readString(Path.of("src/docs/client.md"));
         String section = page.substring(page.indexOf("## Supported types"));
         String table = section.substring(section.indexOf("\n|"), section.indexOf("\n\n", section.indexOf("\n|")));

@@ -50,7 +50,7 @@ class AccessRulesConfigurationTest {
     }
 
     @Test
-    void shutdownAllowListIsEnforcedEvenWhenAccessRulesAreInDryRunMode(CapturedOutput output) throws Exception {
+    void enforcesAllowListForShutdownEvenWhenAccessRulesAreInDryRunMode(CapturedOutput output) throws Exception {
         AccessControl access =
                 control("--flom.access.rules[0]=allow what=shutdown principal=ops", "--flom.access.dry-run=true");
         assertThat(access.allows(shutdown("192.0.2.7"))).isFalse();

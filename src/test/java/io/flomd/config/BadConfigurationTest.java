@@ -234,7 +234,7 @@ class BadConfigurationTest {
                 "flom_network_mtu",
                 "FLOM_HTTP_ALLOWED_HOSTS_0_"
             })
-    void failsStartupWhenEnvironmentVariableNamesUnknownSetting(String variable, CapturedOutput output) {
+    void failsToStartWhenEnvironmentVariableRefersToUnknownSetting(String variable, CapturedOutput output) {
         assertThatThrownBy(() -> Bound.run(Map.of(variable, "29000"))).isNotNull();
         assertThat(output).contains(variable + " = 29000: unknown setting (environment). Valid settings: flom.");
     }

@@ -64,7 +64,7 @@ class ClusterPropertiesTest {
     }
 
     @Test
-    void limitsHostNamesTo253Characters() {
+    void rejectsHostNameLongerThan253Characters() {
         assertThat(TextRule.HOST.accepts("a".repeat(253))).isTrue();
         assertThat(TextRule.HOST.accepts("a".repeat(254))).isFalse();
         assertThat(TextRule.HOST.accepts("fe80::1%" + "a".repeat(245))).isTrue();
@@ -88,7 +88,7 @@ class ClusterPropertiesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"127.something.example", "127.0.0.1.example:28017", "localhost.example", "10.0.0.1", "[::2]"})
-    void requiresSecretWhenHostOnlyLooksLikeLoopback(String host) {
+    void requiresClusterSecretWhenHostNameOnlyLooksLikeLoopback(String host) {
         assertThatThrownBy(() -> withoutSecret(host, "").check())
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.cluster.secret is empty");

@@ -98,7 +98,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void acceptsRuleWithSeveralActions() {
+    void acceptsAccessRuleWithSeveralActions() {
         try (ConfigurableApplicationContext context = Bound.run("--flom.access.rules[0]=deny what=shutdown|discover")) {
             assertThat(context.isActive()).isTrue();
         }

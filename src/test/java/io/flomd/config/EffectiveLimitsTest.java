@@ -34,14 +34,14 @@ class EffectiveLimitsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {64, 85, 128, 256, 341, 512, 1_024, 4_096, 31_000, 33_000, 64_000, 1_000_000})
-    void memoryNeededForAllAutomaticLimitsFitsIntoHeap(long lastingMegabytes) {
+    void choosesDefaultCapacityLimitsThatTogetherFitIntoHeap(long lastingMegabytes) {
         EffectiveLimits limits = of(lastingMegabytes);
         assertThat(limits.neededBytes()).isLessThanOrEqualTo(lastingMegabytes * MEGABYTE * 85 / 100);
         assertThat(limits.fit()).isTrue();
     }
 
     @Test
-    void largerHeapNeverResultsInLowerLimits() {
+    void largerHeapNeverLowersLockTableOrConnectionLimits() {
         EffectiveLimits before = of(8);
         for (long megabytes = 9; megabytes < 100_000; megabytes += 1 + megabytes / 50) {
             EffectiveLimits now = of(megabytes);
@@ -56,7 +56,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void capsLimitsDerivedFromHeapSizeWhenHeapIsHuge() {
+    void doesNotScaleConnectionAndLockLimitsBeyondFixedMaximumOnHugeHeap() {
         EffectiveLimits limits = of(500_000);
         assertThat(limits.lockLimits().get(TableLimit.WAITERS_PER_RESOURCE)).isEqualTo(200_000);
         assertThat(limits.lockLimits().get(TableLimit.LOCKS_PER_SESSION)).isEqualTo(10_000);
@@ -66,7 +66,7 @@ class EffectiveLimitsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 8, 32, 33})
-    void tinyHeapStillGetsUsableLimits(long megabytes) {
+    void allowsUsableNumberOfLocksAndConnectionsEvenWithTinyHeap(long megabytes) {
         EffectiveLimits limits = of(megabytes);
         assertThat(limits.lockLimits().get(TableLimit.TABLE_BYTES)).isGreaterThanOrEqualTo(MEGABYTE);
         assertThat(limits.lockLimits().get(TableLimit.LOCKS_PER_SESSION)).isGreaterThan(50);
@@ -74,7 +74,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void doesNotAdjustLimitsThatAreConfiguredExplicitly() {
+    void doesNotAdjustExplicitlyConfiguredLimitsToHeapSize() {
         EffectiveLimits limits = of(
                 128,
                 "--flom.locking.max-resources=7",
@@ -95,7 +95,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void detectsConfiguredLimitsThatExceedTheHeap() {
+    void detectsThatHeapIsTooSmallForConfiguredTableSizeOrConnectionLimit() {
         assertThat(of(85, "--flom.locking.max-table-bytes=90000000").fit()).isFalse();
         assertThat(of(85, "--flom.server.max-connections=10000").fit()).isFalse();
         assertThat(of(85, "--flom.server.max-pending-answer-bytes-total=1099511627776")
@@ -106,7 +106,7 @@ class EffectiveLimitsTest {
     }
 
     @Test
-    void limitsConnectionsToAvailableFileDescriptors() {
+    void allowsNoMoreConnectionsThanThereAreFileDescriptors() {
         Heap heap = new Heap(1_000 * MEGABYTE, 1_000 * MEGABYTE, "old");
         EffectiveLimits few = EffectiveLimits.of(heap, 600, LOCKING, SERVER, 1);
         assertThat(few.maxConnections()).isEqualTo(600);

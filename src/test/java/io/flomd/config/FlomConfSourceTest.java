@@ -176,7 +176,7 @@ class FlomConfSourceTest {
         "DiscoveryTimeout, 0, 0",
         "DiscoveryTimeout, -20, 20",
     })
-    void parsesNegativeNumbersAndZeroAsFlomDoes(String key, String written, String effective) throws IOException {
+    void parsesNegativeNumbersAndZeroLikeOriginalFlom(String key, String written, String effective) throws IOException {
         String conf = file("flom.conf", "[Network]\n" + key + "=" + written + "\n");
         assertThat(effective("--flom.config-file=" + conf)).contains("[Network]/" + key + "=" + effective);
     }
@@ -269,7 +269,7 @@ class FlomConfSourceTest {
     }
 
     @Test
-    void missingFileFailsStartup(CapturedOutput output) {
+    void failsToStartWhenConfiguredFlomConfFileIsMissing(CapturedOutput output) {
         Path missing = directory.resolve("missing.conf");
         assertThatThrownBy(() -> Bound.run("--flom.config-file=" + missing)).isNotNull();
         assertThat(output).contains("flom.config-file = " + missing + ": file '" + missing + "' does not exist");

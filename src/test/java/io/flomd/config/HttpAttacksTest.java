@@ -190,7 +190,7 @@ class HttpAttacksTest {
     }
 
     @Test
-    void limitsEventStreamsWithoutBlockingOtherRequests() throws IOException {
+    void refusesTooManyEventStreamsButStillServesOtherRequests() throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < 2; i++) {

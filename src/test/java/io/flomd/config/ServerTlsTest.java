@@ -177,7 +177,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void keepsWarningAboutCertificateExpiryAfterClockIsSetBack(CapturedOutput output) {
+    void stillWarnsAboutCertificateExpiryAfterClockIsSetBack(CapturedOutput output) {
         AtomicReference<Instant> now = new AtomicReference<>(Instant.now().plus(Duration.ofDays(3_650)));
         InstantSource clock = now::get;
         start(of(new TestAuthority(folder).files("one")), clock.withZone(ZoneOffset.UTC));
@@ -188,7 +188,7 @@ class ServerTlsTest {
     }
 
     @Test
-    void reportsMissingFileOrBundle() {
+    void refusesToStartWhenCertificateFileOrSslBundleIsMissing() {
         TlsFiles files = new TestAuthority(folder).files("one");
         TlsFiles absent = new TlsFiles(folder.resolve("absent"), files.privateKey(), files.caCertificate());
         assertThatThrownBy(() -> start(of(absent)))

@@ -49,7 +49,7 @@ class SettingsDocumentationTest {
     }
 
     @Test
-    void applicationYmlMatchesThePropertiesRecords() throws IOException {
+    void applicationYmlMatchesTheSettingsDeclaredInCode() throws IOException {
         Path file = Path.of("application.yml");
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
         bySection().forEach((section, keys) -> {

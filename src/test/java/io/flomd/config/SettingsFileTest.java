@@ -258,7 +258,7 @@ class SettingsFileTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"a.yml", "a.properties"})
-    void readsEachFileOnlyOnce(String name) throws IOException {
+    void loadsSettingsFromPipeThatCanBeReadOnlyOnce(String name) throws IOException {
         byte[] text = "flom.daemon.unicast-port: 020560\n".getBytes(StandardCharsets.US_ASCII);
         Resource pipe = new InputStreamResource(new ByteArrayInputStream(text)) {
             @Override

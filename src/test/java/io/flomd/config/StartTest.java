@@ -123,7 +123,7 @@ class StartTest {
         "server.ssl.bundle=web, https://localhost:8080/",
         "spring.webflux.base-path=/locks, http://localhost:8080/locks/"
     })
-    void consoleUrlReflectsAddressTlsAndBasePath(String setting, String url) {
+    void buildsConsoleUrlFromConfiguredAddressTlsAndBasePath(String setting, String url) {
         String[] pair = setting.split("=", 2);
         assertThat(StartReport.consoleUrl(new MockEnvironment().withProperty(pair[0], pair[1]), 8080))
                 .isEqualTo(url);
@@ -227,7 +227,7 @@ class StartTest {
     }
 
     @Test
-    void clientTextCannotForgeLogLines(CapturedOutput output) {
+    void escapesClientInputSoThatItCannotForgeLogLines(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.server.shutdown-from=")) {
             FlomServer server = context.getBean(FlomServer.class);
             String forged = "a&#10;2026-01-01T00:00:00.000Z ERROR forged &#13;&#27;[2J\u009b31m\u202e";
@@ -407,7 +407,7 @@ class StartTest {
     }
 
     @Test
-    void httpAcceptsOnlyKnownHostNames() throws Exception {
+    void rejectsHttpRequestWithUnknownHostName() throws Exception {
         try (ConfigurableApplicationContext context =
                 start("--flom.http.allowed-hosts=flomd.locking.svc,locks.example.", "--management.server.port=0")) {
             for (String port : List.of("local.server.port", "local.management.port")) {

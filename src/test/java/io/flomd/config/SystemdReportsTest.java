@@ -61,7 +61,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void escapesAndTruncatesStatusText() {
+    void escapesAndTruncatesStatusTextSentToSystemd() {
         status = of("removed: x\nMAINPID=1 " + "ä".repeat(5000));
         reports.report(Duration.ZERO);
         assertThat(messages)
@@ -74,7 +74,7 @@ class SystemdReportsTest {
     }
 
     @Test
-    void supportsAbstractNotifySocket() {
+    void notifiesSystemdThroughAbstractUnixSocket() {
         String name = "flomd-" + UUID.randomUUID();
         try (SystemdNotifySocket systemd = new SystemdNotifySocket("\0" + name);
                 NotifySocket socket = new NotifySocket("@" + name)) {

@@ -21,7 +21,7 @@ class TableLimitPropagationTest {
 
     @ParameterizedTest
     @EnumSource
-    void eachSettingChangesOnlyTheCorrespondingLimit(TableLimit limit) {
+    void eachSettingChangesOnlyItsOwnLockTableLimit(TableLimit limit) {
         long number = limit == TableLimit.PATH_LEVELS ? limit.max() : NUMBER;
         // Other limits are derived from max-table-bytes, so use the same value of that setting for the actual and the
         // expected limits.
@@ -33,7 +33,7 @@ class TableLimitPropagationTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyTableLimitSurvivesCommandEncodingAndSnapshotRestore(TableLimit limit) {
+    void preservesEveryLockTableLimitSettingInCommandsAndSnapshots(TableLimit limit) {
         LockLimits limits = LockLimits.INITIAL.with(limit, 17);
         LockCommand command = new LockCommand.Configure(1, 2, limits, TableZone.UTC);
         assertThat(CommandCodec.read(CommandCodec.write(command))).isEqualTo(command);

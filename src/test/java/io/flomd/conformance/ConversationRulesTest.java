@@ -69,7 +69,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-204")
-    void creatorOfResourceGetsLockBeforeEarlierWaiter() {
+    void grantsLockToResourceCreatorBeforeClientWaitingForResourceToExist() {
         Peer waiter = peer();
         Peer creator = peer();
         assertThat(waiter.ask("made", "mode=5 wait=1 create=0")).isEqualTo(WAITING_FOR_CREATION);
@@ -81,7 +81,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-205")
-    void refusesWaiterWhenNewlyCreatedSemaphoreHasTooFewPermits() {
+    void refusesWaitingRequestOnceSemaphoreIsCreatedWithTooFewPermits() {
         Peer waiter = peer();
         assertThat(waiter.ask("late[3]", "wait=1 quantity=4 create=0")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(peer().ask("late[3]", "wait=1 quantity=1 create=1")).isEqualTo(GRANTED);
@@ -222,7 +222,7 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-216")
-    void repeatedRequestForMissingResourceReplacesTheEarlierOne() {
+    void grantsOnlyOnceWhenClientAsksTwiceForResourceNotYetCreated() {
         Peer waiter = peer();
         assertThat(waiter.ask("replaced", "mode=5 wait=1")).isEqualTo(WAITING_FOR_CREATION);
         assertThat(waiter.ask("replaced", "mode=0 wait=1")).isEqualTo(WAITING_FOR_CREATION);

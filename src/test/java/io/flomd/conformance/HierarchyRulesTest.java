@@ -67,7 +67,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-705")
-    void releasesAllPathsWhenClientDisconnects() {
+    void releasesLocksOnAllPathsWhenClientDisconnects() {
         Peer creator = peer();
         Peer holder = peer();
         creator.lock("/e/a");
@@ -105,7 +105,7 @@ class HierarchyRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-708")
-    void lockingSiblingPathDoesNotCountAsOvertakingAWaiter() {
+    void grantsLocksOnSiblingPathWithoutCountingThemAsOvertakingAWaiter() {
         peer().ask("/o/a", PR);
         Peer writer = peer();
         assertThat(writer.lock("/o/a")).isEqualTo(ENQUEUED);

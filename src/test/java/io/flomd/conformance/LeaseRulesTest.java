@@ -104,7 +104,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-353")
-    void releasingOneOfTwoRequestsForSameResourceKeepsTheOther() {
+    void resourceStaysLockedUntilLeaseReleasesBothOfItsSharedLocks() {
         Peer peer = leased("a353");
         peer.say(lock(1, "a353", SHARED));
         peer.say(lock(2, "a353", SHARED));

@@ -53,7 +53,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-104")
-    void sendsSameAnswersAsFlomByteForByte() {
+    void sendsSameAnswersAsOriginalFlomByteForByte() {
         Peer first = peer();
         Peer second = peer();
         first.client.send(Peer.request("red.blue", Peer.EX));
@@ -71,7 +71,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-105")
-    void acceptsXmlVariantsThatFlomAccepts() {
+    void acceptsXmlVariantsThatOriginalFlomAccepts() {
         accepted(START + BODY + "</msg>");
         accepted("<?xml version='1.0' encoding='ISO-8859-1'?>" + START + BODY + "</msg>");
         accepted("<!DOCTYPE msg><!-- a comment -->" + START + BODY + "</msg>");
@@ -153,7 +153,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-114")
-    void protocolLevelMustBeThreeOrAbsent() {
+    void rejectsMessageThatDeclaresProtocolLevelOtherThanThree() {
         accepted("<msg verb=\"1\" step=\"8\">" + BODY + "</msg>");
         malformed("<msg level=\"2\" verb=\"1\" step=\"8\">" + BODY + "</msg>", "wrong_level");
         malformed("<msg level=\"4\" verb=\"1\" step=\"8\">" + BODY + "</msg>", "wrong_level");
@@ -199,7 +199,7 @@ class MessageRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-119")
-    void decodesBase64NamesAsLenientlyAsFlom() {
+    void decodesBase64ResourceNamesAsLenientlyAsOriginalFlom() {
         Peer holder = peer();
         assertThat(holder.lock("base")).isEqualTo(GRANTED);
         for (String encoded : new String[] {"YmFzZQ==", "YmFzZQ", "Ym!Fz ZQ=="}) {

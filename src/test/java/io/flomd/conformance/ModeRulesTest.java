@@ -66,7 +66,7 @@ class ModeRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-405")
-    void answerForSimpleLockHasNoElementAttribute() {
+    void answerForSimpleLockContainsNoResourceSetElement() {
         Peer peer = peer();
         peer.client.send(Peer.request("plain", Peer.EX));
         assertThat(peer.client.receive()).doesNotContain("element");

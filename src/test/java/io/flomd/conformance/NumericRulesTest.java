@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class NumericRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-501")
-    void grantsUnitsWhileEnoughAreFree() {
+    void grantsUnitsOfNumericResourceAsLongAsEnoughAreFree() {
         assertThat(peer().ask("a[5]", "create=1 quantity=3")).isEqualTo(GRANTED);
         assertThat(peer().ask("a[5]", "quantity=3")).isEqualTo(BUSY);
         assertThat(peer().ask("a[5]", "quantity=2")).isEqualTo(GRANTED);

@@ -50,7 +50,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-361")
-    void requestOptionsRequirePlusPrefixOnResourceName() {
+    void appliesRequestOptionsOnlyWhenResourceNameStartsWithPlusSign() {
         Peer peer = user(server());
         assertThat(peer.ask("+a361", Peer.EX)).isEqualTo(INVALID_NAME);
         assertThat(peer.ask("+a361", Peer.EX + " priority=9 group=g reason=why"))
@@ -105,7 +105,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-365")
-    void newRequestReplacesWaiterInSameRequestGroup() {
+    void newRequestReplacesWaitingRequestWithSameGroupName() {
         Peer holder = peer();
         assertThat(send(holder, "+a365", Peer.EX + PROCESS + " reason=migration"))
                 .contains("rc=\"0\"");
@@ -167,7 +167,7 @@ class OptionRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-366")
-    void warnsWhenClientsDisagreeOnPoolSize() {
+    void warnsWhenClientsDisagreeOnSemaphoreSizeOrResourceSetElements() {
         Peer holder = peer();
         assertThat(send(holder, "a366[2]", Peer.EX + PROCESS)).doesNotContain("warning");
         Peer peer = peer();

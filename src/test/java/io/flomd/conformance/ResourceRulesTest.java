@@ -35,7 +35,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-313")
-    void servesCreatorOfResourceBeforeEarlierWaiters() {
+    void servesResourceCreatorBeforeClientsWaitingForResourceToExist() {
         List<Peer> waiters = List.of(peer(), peer(), peer(), peer());
         for (Peer waiter : waiters) {
             assertThat(waiter.ask("_s_c313[9]", "wait=1")).isEqualTo(WAITING_FOR_CREATION);
@@ -80,7 +80,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-316")
-    void laterRequestCannotChangeHowLongUnusedResourceIsKept() {
+    void ignoresRequestedLifespanWhenResourceAlreadyExists() {
         Peer creator = peer();
         creator.ask("l316", "mode=1 create=1 lifespan=0");
         Peer later = peer();
@@ -155,7 +155,7 @@ class ResourceRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-322")
-    void overtakingOfWaitersCanBeDisabledOrAllowedWithoutLimit() {
+    void canBeConfiguredToLetNoRequestOrAllRequestsOvertakeAWaiter() {
         overtakes("q322", ownServer(limits(10, 10, 10, 0)), 0);
         TestServer unbounded = ownServer(limits(10, 10, 10, -1));
         Peer reader = peer(unbounded);

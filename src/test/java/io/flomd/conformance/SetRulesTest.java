@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SetRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-601")
-    void givesEachHolderADifferentElement() {
+    void givesEachHolderADifferentElementOfResourceSet() {
         assertThat(peer().lock("red.blue")).isEqualTo(GRANTED + " red");
         assertThat(peer().lock("red.blue")).isEqualTo(GRANTED + " blue");
         assertThat(peer().tryLock("red.blue")).isEqualTo(BUSY);
@@ -36,7 +36,7 @@ class SetRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-603")
-    void duplicateSetElementCanBeGrantedToTwoClients() {
+    void grantsElementToTwoClientsWhenResourceSetListsItTwice() {
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().lock("same.same")).isEqualTo(GRANTED + " same");
         assertThat(peer().tryLock("same.same")).isEqualTo(BUSY);

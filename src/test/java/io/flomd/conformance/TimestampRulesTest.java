@@ -48,7 +48,7 @@ class TimestampRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-901")
-    void timestampIsLocalTimeOfGrantFormattedWithStrftimePattern() {
+    void formatsTimeOfGrantWithStrftimePatternInServerTimeZone() {
         TestServer rome = ownServer("Europe/Rome");
         nowMicros.set(micros("2026-07-05T06:07:08.000009Z"));
         assertThat(peer(rome).lock("_t_%Y%m%dT%H:%M:%S.%b.%Z[1]")).isEqualTo(GRANTED + " 20260705T08:07:08.Jul.CEST");

@@ -30,7 +30,7 @@ class OperatorIT extends ConsoleFixture {
             """;
 
     @Test
-    void showsEnvironmentNameInHeaderAndReleaseDialog() {
+    void showsEnvironmentNameInHeaderAndInDialogForReleasingALock() {
         service().client("anna@web1 wrong.sh[1]", "environment");
         Page page = openAsOperator("#/resource?name=environment");
         Locator name = page.locator(".bar .environment");
@@ -124,7 +124,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void selectingAPathShowsItsHoldersButNotThoseOfSiblingPaths() {
+    void consoleShowsHoldersOfSelectedPathButNotOfSiblingPaths() {
         for (int customer = 1000; customer < 1010; customer++) {
             service().client("shop@app1 java[" + customer + "]", "/tree/customers/" + customer);
         }
@@ -168,7 +168,7 @@ class OperatorIT extends ConsoleFixture {
     }
 
     @Test
-    void opensLinkedPageAfterSignIn() throws IOException {
+    void opensOriginallyRequestedPageAfterSignIn() throws IOException {
         service().client("anna@web1 linked.sh[1]", "linked");
         Page page = browser().open();
         page.route("**/api/v1/**", route -> {

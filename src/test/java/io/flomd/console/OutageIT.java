@@ -178,7 +178,7 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void showsNoticeForMissedEvents() {
+    void showsHowManyEventsAreMissingFromListOfRecentEvents() {
         Page page = browser().open();
         page.route(
                 "**/api/v1/events",

@@ -170,7 +170,7 @@ class DiscoveryResponderTest {
     }
 
     @Test
-    void ignoresQueriesWhileServerIsNotListening() throws Exception {
+    void ignoresDiscoveryQueriesWhileLockPortIsNotOpen() throws Exception {
         try (TestResponder server = TestResponder.started(TestResponder.settings());
                 TestQuery client = TestQuery.unicast("127.0.0.1", server.port())) {
             server.lockListener(null);

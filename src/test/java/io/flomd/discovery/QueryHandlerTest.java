@@ -118,7 +118,7 @@ class QueryHandlerTest {
 
     /** At a limit of 160 datagrams per second, the burst size is 16, and one more datagram is allowed every 6.25 ms. */
     @Test
-    void pausesReadingWhenDatagramLimitIsReached() throws Exception {
+    void pausesReadingWhenDatagramRateLimitIsReached() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         query(channel, 15);
@@ -141,7 +141,7 @@ class QueryHandlerTest {
      * for the excess.
      */
     @Test
-    void compensatesForBurstOfDatagramsWithLongerPause() throws Exception {
+    void pausesReadingForLongerWhenBurstOfDatagramsExceedsRateLimit() throws Exception {
         EmbeddedChannel channel =
                 channel(TestResponder.settings().withUnicast(OWN).withDatagrams(160), OWN);
         call(channel, 18);

@@ -37,7 +37,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void takingMoreTokensThanAreAvailableDelaysTheNextToken() {
+    void nextTokenIsDelayedWhenCallerTakesMoreTokensThanAreAvailable() {
         spend(8, START);
         assertThat(limit.nanosUntil(1, START)).isEqualTo(40 * MILLI);
     }

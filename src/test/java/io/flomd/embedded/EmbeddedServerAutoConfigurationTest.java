@@ -40,7 +40,7 @@ class EmbeddedServerAutoConfigurationTest {
     }
 
     @Test
-    void runningTestIsDetectedEvenFromNonTestThread() {
+    void detectsThatTestIsRunningEvenFromNonTestThread() {
         assertThat(CompletableFuture.supplyAsync(TestThreads::exist, work -> new Thread(work).start())
                         .join())
                 .isTrue();

@@ -62,7 +62,7 @@ class DeadlockDetectorTest {
      * reports the cycle.
      */
     @Test
-    void reportsDeadlockWithoutResolvingItWhenClientsSendNoTaskNames() {
+    void reportsDeadlockWithoutResolvingItWhenClientsDoNotIdentifyTheirThreads() {
         LockingThreads threads = new LockingThreads(new Random(1), 8, 1, false, (process, thread) -> null);
         threads.run(Duration.ofSeconds(30));
         assertThat(threads.ended).isEmpty();

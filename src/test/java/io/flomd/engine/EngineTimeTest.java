@@ -37,7 +37,7 @@ class EngineTimeTest {
     private final StandaloneEngine engine = engine("Europe/Rome", LockLimits.INITIAL);
 
     @Test
-    void keepsDeadlinesOnTimeAfterWallClockJumpsForwardAndBack() {
+    void timersStillFireAfterWallClockJumpsForwardAndBack() {
         wallErrorMicros = 30 * 24 * HOUR;
         LockSession session = open();
         session.acquire(request("r", 5_000));
@@ -60,7 +60,7 @@ class EngineTimeTest {
     }
 
     @Test
-    void settingClockForwardDoesNotExpireResourcesEarly() {
+    void doesNotExpireResourcesEarlyWhenWallClockJumpsForward() {
         LockSession session = open();
         session.acquire(request("r", 60_000));
         session.close();

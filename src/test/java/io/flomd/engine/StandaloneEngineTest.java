@@ -179,7 +179,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void numbersSessionsAndCommandsSequentially() {
+    void assignsSequentialNumbersToSessionsAndCommands() {
         LockSession first = open("first");
         LockSession second = open("second");
         assertThat(first.id()).isEqualTo(new SessionId(NODE, 1));
@@ -200,7 +200,7 @@ class StandaloneEngineTest {
     }
 
     @Test
-    void rejectsNewLockOptionsUntilUpgradeIsComplete() {
+    void rejectsNewerLockOptionsWhileServerUpgradeIsInProgress() {
         AcquireRequest plain = request(ResourceName.of("a.b"), LockMode.EX);
         AcquireRequest urgent = plain.with(new AcquireOptions(1, null, null, null, false));
         AcquireRequest both = new AcquireRequest(plain.resource(), LockMode.EX, 2, true, true, 0);

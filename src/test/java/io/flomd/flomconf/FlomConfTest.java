@@ -154,7 +154,7 @@ class FlomConfTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"yes", "Y", "YES", "y"})
-    void parsesYesAndYCaseInsensitively(String word) throws FlomConfException {
+    void parsesYesAndYAsTrueRegardlessOfCase(String word) throws FlomConfException {
         assertThat(parse("[Resource]\nCreate=" + word).yesNo(FlomConfKey.RESOURCE_CREATE))
                 .isTrue();
     }

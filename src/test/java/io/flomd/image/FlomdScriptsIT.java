@@ -80,7 +80,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void silentlyIgnoresClassArchiveWhenLibrariesHaveChanged() throws IOException {
+    void silentlyIgnoresCdsArchiveWhenLibrariesHaveChanged() throws IOException {
         // Add a library. The JVM would not notice it and would use the outdated class archive, so the start script must
         // detect the change.
         Path added = Files.createFile(INSTALLED.resolve("lib").resolve("another-1.0.jar"));
@@ -152,7 +152,7 @@ class FlomdScriptsIT {
     }
 
     @Test
-    void classArchiveScriptFailsWhenJarIsNotExtracted() throws IOException {
+    void cdsArchiveScriptFailsWhenJarIsNotExtracted() throws IOException {
         Path jar = Files.copy(Path.of("target", "flomd.jar"), working.resolve("flomd.jar"));
         try (RunningProcess archive = script(working, List.of(), "flomd-archive", jar.toString())) {
             assertThat(archive.awaitEnd(LIMIT)).isEqualTo(1);

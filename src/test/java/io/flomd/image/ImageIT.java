@@ -79,7 +79,7 @@ class ImageIT {
     }
 
     @Test
-    void declaresUserEntrypointHealthCheckPortsAndLabels() throws IOException {
+    void imageDeclaresExpectedMetadataSuchAsUserAndPorts() throws IOException {
         JsonNode config = JsonMapper.shared().readTree(image.description()).at("/Docker/config");
         assertThat(config.at("/User").asString()).isEqualTo("10001:10001");
         assertThat(config.at("/Entrypoint/0").asString()).isEqualTo("/opt/flomd/bin/flomd");

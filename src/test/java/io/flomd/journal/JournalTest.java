@@ -60,7 +60,7 @@ class JournalTest {
     }
 
     @Test
-    void dropsOldestEventsAboveLimit() {
+    void dropsOldestEventsWhenJournalIsFull() {
         while (journal.nextEventId() < KEPT) {
             lock("a");
             journal.read();
@@ -140,7 +140,7 @@ class JournalTest {
     }
 
     @Test
-    void estimatesPercentilesWithinAbout25Percent() {
+    void estimatesWaitTimePercentilesWithinAbout25Percent() {
         for (long micros : new long[] {0, 1, 3, 4, 5, 7, 8, 1_000, 123_456, 987_654_321, Long.MAX_VALUE / 4}) {
             WaitTimeHistogram times = new WaitTimeHistogram();
             times.add(micros);

@@ -22,7 +22,7 @@ class RecentByNameTest {
     private final RecentByName<Item> store = newStore();
 
     @Test
-    void returnsLatestItemDuringOverload() {
+    void returnsNewestItemEvenWhenStoreIsFloodedWithDistinctNames() {
         addToDistinctNames(10 * CAPACITY);
 
         Item latest = add(QUIET);
@@ -33,14 +33,14 @@ class RecentByNameTest {
     }
 
     @Test
-    void stopsIndexingItemsDuringOverload() {
+    void stopsIndexingNewEntriesWhenFloodedWithDistinctResourceNames() {
         addToDistinctNames(10 * CAPACITY);
 
         assertThat(indexed).isEqualTo(2 * CAPACITY);
     }
 
     @Test
-    void resumesIndexingItemsAfterOverload() {
+    void journalIndexesNewItemsImmediatelyAgainOnceBurstOfWritesIsOver() {
         addToDistinctNames(10 * CAPACITY);
         for (int window = 0; window < 2; window++) {
             nowMicros += RecentByName.WINDOW_MICROS;
@@ -51,7 +51,7 @@ class RecentByNameTest {
     }
 
     @Test
-    void keepsItemsOfQuietNameWhenAnotherNameIsVeryBusy() {
+    void keepsHistoryOfQuietResourceWhenAnotherResourceIsVeryBusy() {
         Item quiet = add(QUIET);
 
         for (int i = 0; i < 10 * CAPACITY; i++) {
@@ -63,7 +63,7 @@ class RecentByNameTest {
     }
 
     @Test
-    void returnsAllItemsOfPeriodReportedAsComplete() {
+    void journalHasNoGapsInTimeRangeThatItClaimsToCover() {
         Seeds.checkEach(20, random -> {
             RecentByName<Item> checked = newStore();
             List<Item> added = new ArrayList<>();

@@ -113,7 +113,7 @@ class TimelineTest {
     }
 
     @Test
-    void marksTimelineAsIncompleteWhenSpansAreDropped() {
+    void marksTimelineAsIncompleteWhenOldestEntriesAreDropped() {
         for (int i = 0; i < Timelines.MAX_PER_NAME; i++) {
             run("/busy", SECOND);
         }
@@ -138,7 +138,7 @@ class TimelineTest {
     }
 
     @Test
-    void countsEntriesDroppedFromFullTimelineOfResource() {
+    void countsEntriesDroppedWhenResourceExceedsItsTimelineSizeLimit() {
         for (int i = 0; i < Timelines.MAX_PER_NAME; i++) {
             run("/busy", SECOND);
         }
@@ -169,7 +169,7 @@ class TimelineTest {
     }
 
     @Test
-    void tracingLeaksNoRequestsUnderRandomWorkload() {
+    void spanRecorderLeavesNoRequestOpenAfterRandomWorkload() {
         Seeds.check(100, CompoundTraces::of, trace -> {
             LockTable traced = trace.newTable();
             List<Span> spans = new ArrayList<>();

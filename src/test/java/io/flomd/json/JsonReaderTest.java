@@ -54,7 +54,7 @@ class JsonReaderTest {
     }
 
     @Test
-    void limitsNestingDepth() throws IOException {
+    void rejectsJsonThatIsNestedTooDeeply() throws IOException {
         assertThat(JsonReader.parseObject(nested(JsonReader.MAX_DEPTH)).members())
                 .hasSize(1);
         assertThatIOException()
@@ -67,7 +67,7 @@ class JsonReaderTest {
     }
 
     @Test
-    void limitsValueSizeButNotDocumentSize() throws IOException {
+    void appliesSizeLimitToEachValueRatherThanToWholeDocument() throws IOException {
         String longest = '"' + "x".repeat(JsonReader.MAX_VALUE_LENGTH - 2) + '"';
         JsonReader reader = new JsonReader(new StringReader("[" + longest + ",\"next\"," + longest + "]"));
         reader.beginArray();

@@ -77,7 +77,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void releasesAcquiredLocksWhenRequestTimesOut() {
+    void releasesLocksAcquiredSoFarWhenRequestForSeveralLocksTimesOut() {
         put(second, 1, "resource=/b");
 
         put(first, 1, "resource=/a&resource=/b&wait=100ms&poll=0&keep=1h");

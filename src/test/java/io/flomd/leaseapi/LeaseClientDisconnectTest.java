@@ -110,7 +110,7 @@ class LeaseClientDisconnectTest {
     }
 
     @Test
-    void leaksNoHandlesOrLeasesWhenClientDisconnectsFromEventStream() throws IOException {
+    void serverLeaksNoLeaseStateWhenClientDisconnectsFromEventStream() throws IOException {
         String secret = secrets.get(0);
         server.askLease(secret, "POST", "", "ttl=500ms");
         try (Socket socket = server.beginToAskLease(secret, "GET", "/events", "")) {

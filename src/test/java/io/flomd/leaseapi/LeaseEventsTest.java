@@ -70,7 +70,7 @@ class LeaseEventsTest {
     }
 
     @Test
-    void closesStreamButKeepsLeaseWhenNodeIsPartitioned() throws IOException {
+    void closesEventStreamButKeepsLeaseWhenNodeIsPartitioned() throws IOException {
         open("1h");
         server.leases.open.forEach(handle -> ((Clients.Client) handle).lose());
         String endOfBody = "0";

@@ -137,7 +137,7 @@ class LeaseParametersTest {
 
     @ParameterizedTest
     @CsvSource({"element, 100", "group, 100", "reason, 200"})
-    void rejectsTextsAboveMaximumLength(String parameter, int max) throws IOException, InterruptedException {
+    void rejectsTextParametersThatAreTooLong(String parameter, int max) throws IOException, InterruptedException {
         String longest = "resource=a&priority=9&" + parameter + "=" + "x".repeat(max);
         assertThat(put("1", longest, SECRET).status()).isEqualTo(200);
         assertThat(put("1", longest + "x", SECRET).body().get("parameter").asString())

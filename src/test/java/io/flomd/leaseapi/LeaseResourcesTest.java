@@ -54,7 +54,7 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void warnsThatNameWithDotsIsTreatedAsSetOfResources() {
+    void warnsThatNameWithDotsIsTreatedAsResourceSet() {
         for (String options : new String[] {"", "quantity=1", "", "wait=1m&poll=0"}) {
             assertThat(warning(put("main.main1.func1", options)))
                     .startsWith("'main.main1.func1' is a set of 3 elements")
@@ -64,12 +64,12 @@ class LeaseResourcesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kind=set", "element=four", "quantity=2"})
-    void doesNotWarnAboutDotsInNameWhenRequestExplicitlyAsksForSet(String options) {
+    void doesNotWarnAboutDotsInNameWhenClientClearlyWantsResourceSet(String options) {
         assertThat(warning(put("one.two.three.four.five.six.seven", options))).isEmpty();
     }
 
     @Test
-    void requiresKindParameterWhenNameContainsDots() {
+    void requiresExplicitResourceKindWhenResourceNameContainsDots() {
         assertThat(put("left.right", "").body().get("detail").asString()).contains("kind=set");
         assertThat(put("left.right", "kind=set").body().get("element").asString())
                 .isEqualTo("left");
@@ -82,12 +82,12 @@ class LeaseResourcesTest {
     }
 
     @Test
-    void warnsThatPathWithSemaphoreSyntaxIsTreatedAsSingleLock() {
+    void warnsThatResourcePathWithCountInBracketsIsNotASemaphore() {
         assertThat(warning(put("/teams/blue[2]", ""))).contains("is a single lock", "kind=semaphore");
     }
 
     @Test
-    void differentSpellingsOfSemaphoreNameShareTheSamePermits() {
+    void treatsDifferentSpellingsOfSemaphoreNameAsSameSemaphore() {
         assertThat(warning(put("/teams/red[3]", "kind=semaphore"))).isEmpty();
         assertThat(warning(put("teams/red[3]", ""))).isEmpty();
         assertThat(warning(put(ResourceName.ofSemaphore("teams/red", 3).text(), "")))

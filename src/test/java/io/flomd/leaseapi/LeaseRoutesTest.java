@@ -169,7 +169,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void renewalResponseListsLostLocks() {
+    void reportsLostLocksWhenLeaseIsRenewed() {
         server.askLease(anna, "PUT", "/locks/1", "ttl=1m&resource=/taken");
         String token = server.askLease(anna, "PUT", "/locks/2", "resource=/taken2")
                 .body()
@@ -249,7 +249,7 @@ class LeaseRoutesTest {
     }
 
     @Test
-    void refusesLeaseWhenLimitIsReached() {
+    void returns429WhenTooManyLeasesAreOpen() {
         try (ApiServer small = new ApiServer()) {
             for (int i = 0; i < ApiServer.MAX_LEASES_OF_SOURCE; i++) {
                 String secret = UUID.randomUUID().toString();

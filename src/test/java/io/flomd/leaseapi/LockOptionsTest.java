@@ -68,7 +68,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void newRequestReplacesWaitingRequestThatHasTheSameGroupName() {
+    void replacesWaitingRequestWhenNewerOneHasSameGroupLabel() {
         put(anna, "resource=/group");
         put(ben, "resource=/group&wait=1h&poll=0&group=main&reason=build+1");
         put(carl, "resource=/group&wait=1h&poll=0&group=main&reason=build+2");
@@ -110,7 +110,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesPriorityAndGroupOptionsWhenAccessRulesDenyThem() {
+    void refusesRequestWithPriorityOrGroupLabelWhenAccessRulesDenyThem() {
         for (String wrong : new String[] {"priority=1", "group=main"}) {
             Answer denied = put(anna, "resource=/calm&" + wrong);
             assertThat(denied.status()).isEqualTo(403);
@@ -120,7 +120,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void refusesNewRequestOptionsUntilClusterIsUpgraded() {
+    void refusesLockReasonAndMultiLockRequestsUntilClusterIsUpgraded() {
         server.leases.isOld = true;
         try {
             for (String form : new String[] {"resource=/old&reason=x", "resource=/old&resource=/older"}) {
@@ -139,7 +139,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void operatorTakesLockFromHolderAheadOfWaitingClients() {
+    void operatorCanTakeLockByForceEvenWhenOtherClientsAreWaiting() {
         put(anna, "resource=/over/a");
         put(carl, "resource=/over&wait=1h&poll=0");
         assertThat(takeOver("resource=/over").body().get("parameter").asString())
@@ -156,7 +156,7 @@ class LockOptionsTest {
     }
 
     @Test
-    void returns409WhenTakeoverReusesRequestNumber() {
+    void returns409WhenRequestToTakeLockByForceReusesRequestNumber() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
         Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");

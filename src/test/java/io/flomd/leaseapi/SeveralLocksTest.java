@@ -151,7 +151,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void deletingWaitingRequestCancelsItAndFreesItsLocks() {
+    void cancelsWaitingRequestAndFreesItsLocksWhenClientDeletesIt() {
         put(ben, 1, "resource=/b");
         CompletableFuture<Answer> waiting =
                 CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&resource=/c&wait=1h"));
@@ -162,7 +162,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void revokingOneLockAlsoRevokesOtherLocksOfSameRequest() {
+    void losesAllLocksOfRequestWhenOperatorRevokesOneOfThem() {
         String token = put(anna, 1, "resource=/a&resource=/b")
                 .body()
                 .get("locks")
@@ -180,7 +180,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void takeoverOfOneLockReleasesOtherLocksOfSameRequest() {
+    void holderLosesAllLocksOfRequestWhenOperatorTakesOneByForce() {
         put(anna, 1, "resource=/a&resource=/b");
         assertThat(server.askAsOperator(ben, "PUT", "/locks/1/take-over", "ttl=1m&resource=/a&reason=urgent")
                         .status())
@@ -206,7 +206,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void releasesLocksAndRetriesAfterDeadlock() throws InterruptedException {
+    void serverRetriesRequestForSeveralLocksToResolveDeadlock() throws InterruptedException {
         put(ben, 1, "resource=/b");
         try (FlomClient client = server.client()) {
             HeldLock last = client.acquire(LockRequest.of("/c").ownedByThread());
@@ -274,7 +274,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void waitingRequestSurvivesLockTableUpgrade() {
+    void requestKeepsWaitingWhenLockTableFeatureLevelIsRaised() {
         try (ApiServer upgraded = new ApiServer(LockTable.LEVEL_3)) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             upgraded.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/b");
@@ -316,7 +316,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void acceptsRetryAfterManyNewerRequests() {
+    void stillRecognizesRetriedRequestAfterManyNewerRequests() {
         put(anna, 2, "resource=/a&resource=/b");
         for (String single : List.of("/b", "/z")) {
             assertThat(put(anna, 2, "resource=" + single).body().get("type").asString())
@@ -335,7 +335,7 @@ class SeveralLocksTest {
         "resource=/a&resource=/b&resource=/a, is listed twice; specify it only once",
         "resource=/a/b&resource=/a-b&resource=/a, contains '/a/b'; specify only '/a'",
     })
-    void rejectsDuplicateOrNestedNames(String form, String detail) {
+    void rejectsRequestThatListsSameResourceTwiceOrNestedPaths(String form, String detail) {
         Answer answer = put(anna, 1, form);
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.body().get("detail").asString()).contains(detail);

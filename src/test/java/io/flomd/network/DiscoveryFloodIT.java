@@ -81,7 +81,7 @@ class DiscoveryFloodIT {
 
     @ParameterizedTest(name = "{0} source(s)")
     @MethodSource("sources")
-    void staysResponsiveAndWithinLimitsDuringQueryFlood(int sources) throws IOException {
+    void staysResponsiveAndLimitsReplyRateAndMemoryDuringQueryFlood(int sources) throws IOException {
         Switch lan = networks.network("lan");
         Host server = networks.host("server");
         server.plug(lan, "eth0", "10.77.0.1/24");

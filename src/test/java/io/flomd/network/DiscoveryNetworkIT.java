@@ -157,7 +157,7 @@ class DiscoveryNetworkIT {
     }
 
     @Test
-    void serverRejoinsGroupWhenInterfaceIsRecreated() {
+    void serverRejoinsMulticastGroupWhenNetworkInterfaceIsRecreated() {
         Switch lan = networks.network("lan");
         Host one = host(lan, "one", "10.77.0.1");
         Host two = host(lan, "two", "10.77.0.2");

@@ -28,7 +28,7 @@ class LockHistoryTest {
     }
 
     @Test
-    void reportsEveryGrantMadeWhileAnotherClientStillHoldsLock() {
+    void historyCheckerReportsEveryGrantOfLockThatAnotherClientStillHolds() {
         assertThat(faults(false, new Hold("n1", 5, 0, 100), new Hold("n2", 7, 110, 120), new Hold("n2", 8, 115, 118)))
                 .hasSize(1);
         assertThat(faults(false, new Hold("n1", 5, 0, 100), new Hold("n2", 7, 10, 20), new Hold("n2", 8, 30, 40)))
@@ -36,13 +36,13 @@ class LockHistoryTest {
     }
 
     @Test
-    void allowsLockHoldersToOverlapIfANodeWasFrozen() {
+    void findsNoViolationInOverlappingLockHoldersIfANodeWasFrozen() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 7, 9, 20)))
                 .isEmpty();
     }
 
     @Test
-    void requiresIncreasingFencingTokensEvenIfANodeWasFrozen() {
+    void detectsNonIncreasingFencingTokensEvenIfANodeWasFrozen() {
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 5, 12, 20)))
                 .hasSize(1);
         assertThat(faults(true, new Hold("n1", 5, 0, 10), new Hold("n2", 4, 12, 20)))

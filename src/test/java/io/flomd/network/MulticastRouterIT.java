@@ -41,7 +41,7 @@ class MulticastRouterIT {
 
     @ParameterizedTest
     @CsvSource({"1, ''", "2, 10.77.2.2", "5, 10.77.2.2"})
-    void queryCrossesOneRouterWhenTtlIsTwo(int ttl, String expectedHost) throws IOException {
+    void discoveryQueryCrossesRouterOnlyIfTtlIsAtLeastTwo(int ttl, String expectedHost) throws IOException {
         Host client = networks.host("client");
         Host router = networks.host("router");
         Host server = networks.host("server");

@@ -79,7 +79,7 @@ class RemovedNodeIT {
     }
 
     @Test
-    void nodeDrainsBeforeRemovalAndCanBeAddedAgain() throws Exception {
+    void drainsNodeBeforeRemovingItAndAllowsAddingItAgain() throws Exception {
         String leader = nodes.leader();
         String removed = nodes.follower();
         String third = nodes.others(leader, removed).get(0);
@@ -116,7 +116,7 @@ class RemovedNodeIT {
     }
 
     @Test
-    void releasesLocksWhenKilledNodeIsRemoved() throws Exception {
+    void removingKilledNodeReleasesTheLocksOfItsClients() throws Exception {
         String leader = nodes.leader();
         String removed = nodes.follower();
         FlomClient client = clientOf(removed);

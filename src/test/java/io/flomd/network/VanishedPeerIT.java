@@ -101,7 +101,7 @@ class VanishedPeerIT {
      */
     @ParameterizedTest(name = "an outage of {0} ms")
     @CsvSource({"3500, true", "5500, false"})
-    void keepsLockWhenOutageEndsBeforeLastKeepaliveProbe(long outageMillis, boolean survives)
+    void keepsLockOnlyIfNetworkOutageIsShortEnoughForTcpKeepalive(long outageMillis, boolean survives)
             throws InterruptedException {
         Switch lan = networks.network("lan");
         Host server = host(lan, "server", 1);

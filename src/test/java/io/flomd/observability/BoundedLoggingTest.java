@@ -236,7 +236,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void internalLogMessagesAreExemptFromPerClientLimit() {
+    void doesNotApplyPerClientRateLimitToMessagesThatConcernNoClient() {
         try (BoundedLogging logging = limit(1000, 8)) {
             for (int i = 0; i < 8; i++) {
                 log.warn("Cannot join {} on {}", "239.255.0.1", "pod" + i);
@@ -246,7 +246,7 @@ class BoundedLoggingTest {
     }
 
     @Test
-    void appliesRateLimitToLogMessagesBuiltByStringConcatenation() {
+    void appliesRateLimitEvenWhenEveryLogMessageHasDifferentText() {
         try (BoundedLogging logging = limit(1000, 3)) {
             for (int i = 0; i < 10; i++) {
                 log.warn("bad: " + i);

@@ -68,7 +68,7 @@ class LeaseEndMetersTest {
      * those leases ended.
      */
     @Test
-    void doesNotWarnAboutExpiryOfLeaseThatPredatesSnapshotRestore(CapturedOutput log) {
+    void doesNotWarnAboutExpiredLeaseIfSnapshotWasRestoredWhileItWasOpen(CapturedOutput log) {
         ReplicatedStateMachine[] machine = new ReplicatedStateMachine[1];
         ReplicatedLog replicated = fake(ReplicatedLog.class, start -> machine[0] = (ReplicatedStateMachine) start[0]);
         new MeteredLog(replicated, meters, ends).start(fake(ReplicatedStateMachine.class, arguments -> null));

@@ -47,7 +47,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void requestAndHoldMetricsIgnoreClientsOfOtherNodes() {
+    void omitsClientsOfOtherNodesFromRequestCountsAndHoldTimes() {
         SessionId elsewhere = new SessionId(7, 1);
         apply(SessionCommands.open(elsewhere, nowMicros));
         meters.onNode(0);
@@ -194,7 +194,7 @@ class LockTableMetersTest {
     }
 
     @Test
-    void prometheusScrapeHasExpectedNamesAndNoResourceLabels() {
+    void prometheusOutputContainsExpectedMetricsButNoResourceNames() {
         PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         LockTableMeters shown = metersIn(prometheus);
         AtomicInteger asked = new AtomicInteger();

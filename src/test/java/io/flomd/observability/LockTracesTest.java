@@ -125,7 +125,7 @@ class LockTracesTest {
     }
 
     @Test
-    void recordsOutcomeOfEachWaitAndHold() throws InterruptedException {
+    void recordsHowEachLockRequestAndEachHeldLockEnded() throws InterruptedException {
         HeldLock lock = acquire("a");
         assertThatThrownBy(() -> client.acquire(LockRequest.of("a").notWaiting()))
                 .isInstanceOf(LockNotAcquiredException.class);
@@ -144,7 +144,7 @@ class LockTracesTest {
     }
 
     @Test
-    void extendingLockDoesNotStartAnotherTrace() throws InterruptedException {
+    void doesNotStartAnotherTraceWhenLockIsExtended() throws InterruptedException {
         int port = server.address().getPort();
         try (FlomClient leased = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
                 .traceparent(() -> traceparent)
@@ -165,7 +165,7 @@ class LockTracesTest {
     }
 
     @Test
-    void stopsTracingNewLocksWhileTracingLimitIsReached() throws InterruptedException {
+    void doesNotTraceNewLocksWhileTooManyLocksAreBeingTraced() throws InterruptedException {
         List<HeldLock> locks = List.of(acquire("a"), acquire("b"));
         assertThat(limited()).isZero();
         HeldLock more = acquire("c");
@@ -190,7 +190,7 @@ class LockTracesTest {
     }
 
     @Test
-    void exceptionInTracingHandlerDisablesTracingButNotLocking() throws InterruptedException {
+    void disablesTracingButStillAcquiresLocksWhenTracingHandlerThrows() throws InterruptedException {
         failing = true;
         acquire("a").release();
         await().until(() -> meterRegistry.get("flom.meters.failed").counter().count() == 1);

@@ -35,7 +35,7 @@ class MeterNamesAndHealthTest {
     }
 
     @Test
-    void healthShowsCertificateNameAndExpiry() {
+    void includesCertificateNameAndExpiryInHealthDetails() {
         Instant expiry = Instant.parse("2031-02-03T04:05:06Z");
         Health with = health(
                 new ServiceStatus("127.0.0.1", 28015, true, false, new ServiceStatus.Tls("host", expiry), null, null));

@@ -158,7 +158,7 @@ class ClusterRecoveryTest {
 
     /** The two returning nodes form a majority of the old cluster, but they must not elect a leader. */
     @Test
-    void treatsOldNodesAsRemovedWhenTheyReturnAfterRecovery() throws Exception {
+    void treatsNodesThatWereLeftOutOfRecoveryAsRemoved() throws Exception {
         try (TestNodes nodes = stoppedCluster()) {
             nodes.requestRecovery("n1");
             nodes.start("n1");

@@ -144,7 +144,7 @@ class DataDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "format=x\n", "format=3\nid=n1@01\nstate=LOST\n", "format=3\nid=n1@01\nstate=MEMBER\n"})
-    void reportsUnreadableNodeRecordAsDamaged(String content) throws IOException {
+    void reportsMalformedNodeIdentityFileAsDamaged(String content) throws IOException {
         try (TestNodes nodes = new TestNodes(root, 1, null)) {
             Path record =
                     Files.writeString(Files.createDirectory(nodes.disk("n1")).resolve("node"), content);
@@ -156,7 +156,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void migratesOldLogOnlyAfterNodeJoinsCluster() throws IOException {
+    void migratesRaftLogOfOlderReleaseOnlyAfterNodeJoinsCluster() throws IOException {
         UUID cluster = new UUID(1, 2);
         try (TestNodes nodes = new TestNodes(root, 3, null)) {
             Path earlierLog = root.resolve("n1/log/" + cluster);

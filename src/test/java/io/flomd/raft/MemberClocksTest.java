@@ -64,7 +64,7 @@ class MemberClocksTest {
     }
 
     @Test
-    void nodeWithWrongClockDoesNotBecomeLeaderWhileAnotherNodeIsDown() throws Exception {
+    void doesNotMakeNodeWithWrongClockLeaderEvenIfAnotherNodeIsDown() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.lead("n3");
             nodes.stop("n1");

@@ -73,7 +73,7 @@ class NodeLinkTest {
      * mislead administrators.
      */
     @Test
-    void callSucceedsOnFirstAttemptOnceUnreachableNodeIsBack() throws Exception {
+    void reachesRestartedNodeOnFirstAttempt() throws Exception {
         int port = FreePorts.one();
         try (NodeLink link = new NodeLink("127.0.0.1:" + port, null)) {
             for (int i = 0; i < 10; i++) {

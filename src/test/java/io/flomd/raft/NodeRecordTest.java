@@ -34,7 +34,7 @@ class NodeRecordTest {
      * still talk to this node.
      */
     @Test
-    void keepsOldHandshakeFormatForCompatibility() {
+    void sendsOldFormatNumberInHandshakeSoThatOlderNodesCanConnect() {
         assertThat(Utf8.decode(MEMBER.bytes())).startsWith("format=3\n");
         assertThat(MEMBER.forHandshake()).startsWith("format=2\nnode=n1\n");
     }

@@ -167,7 +167,7 @@ class RatisLogTest {
     }
 
     @Test
-    void nodeWithEmptiedDiskWaitsUntilAdministratorAddsIt() throws Exception {
+    void nodeThatLostItsDataRejoinsOnlyWhenAdministratorAddsIt() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String emptied = nodes.follower();

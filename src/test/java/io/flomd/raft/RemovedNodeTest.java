@@ -100,7 +100,7 @@ class RemovedNodeTest {
     }
 
     @Test
-    void nodeThatWasRemovedWhileDownDetectsItsRemovalOnRestart() throws Exception {
+    void nodeLearnsOnRestartThatItHasBeenRemovedFromCluster() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             String removed = nodes.follower();
@@ -236,7 +236,7 @@ class RemovedNodeTest {
 
     @ParameterizedTest
     @CsvSource({"DELETE, n2", "DELETE, n3", "PUT, n2", "PUT, n3"})
-    void completesInterruptedRemovalAfterLeaderChanges(String method, String nextLeader) throws Exception {
+    void completesInterruptedNodeRemovalUnderNewLeader(String method, String nextLeader) throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
             nodes.commit("before");
             nodes.lead("n1");

@@ -116,7 +116,7 @@ class SnapshotStoreTest {
     }
 
     @Test
-    void recomputesMissingOrDamagedDigest() throws IOException {
+    void recomputesSnapshotChecksumWhenChecksumFileIsMissingOrDamaged() throws IOException {
         Path digest = add(10).resolveSibling("snapshot.3_10.md5");
         String before = Files.readString(digest);
         log(11);

@@ -265,7 +265,7 @@ class JarsIT {
     }
 
     @Test
-    void dependencyCheckDistinguishesJdkClassesFromOtherClasses() {
+    void distinguishesJdkClassesFromProjectAndLibraryClasses() {
         assertThat(isInJdk("java.lang.String")).isTrue();
         assertThat(isInJdk("jdk.net.ExtendedSocketOptions")).isTrue();
         assertThat(isInJdk("io.flomd.table.LockTable")).isFalse();

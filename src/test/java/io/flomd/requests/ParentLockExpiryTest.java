@@ -23,7 +23,7 @@ class ParentLockExpiryTest {
     private static final LockRequest ALPHA = LockRequest.of("alpha");
 
     @Test
-    void losesNewlyGrantedChildLockWhenParentLockExpires() throws InterruptedException {
+    void clientLosesNewlyGrantedChildLockWhenParentLockExpires() throws InterruptedException {
         Board board = new Board(Duration.ofMinutes(1));
         try (HttpService http = new HttpService();
                 ScriptServer server = new ScriptServer(board, http, Path.of(""));

@@ -61,7 +61,7 @@ class RequestScriptTest {
             new Party.Relatives(List.of(new Result.Lock("alpha", 1, null)), "key", List.of(), List.of());
 
     @Test
-    void allClientsGetPredictedResultsForRandomRequestScripts(@TempDir Path folder) throws IOException {
+    void allClientsAgreeWithReferenceModelOnRandomRequestScripts(@TempDir Path folder) throws IOException {
         Path config = Files.writeString(
                 folder.resolve("flom.conf"),
                 "[Resource]\nLease=" + Duration.ofHours(Ask.LONG_TTL_HOURS).toMillis() + "\n");
@@ -85,7 +85,7 @@ class RequestScriptTest {
     }
 
     @Test
-    void generatedScriptsCoverEveryBuilderMethodOfLockRequest() {
+    void randomTestRequestsUseEveryBuilderMethodOfLockRequest() {
         Set<String> used = new TreeSet<>();
         asks(Via::isLibrary).forEach(ask -> {
             LibraryParty.OF_WHOLE.stream()
@@ -127,7 +127,7 @@ class RequestScriptTest {
     }
 
     @Test
-    void generatedScriptsCoverEveryParameterOfHttpLockRoutes() {
+    void randomTestRequestsUseEveryParameterOfHttpLockRoutes() {
         Set<String> known = new TreeSet<>(OTHER_PARAMETERS);
         asks(Via.HTTP::equals)
                 .flatMap(ask -> HttpParty.form(ask, RELATIVES).stream())

@@ -134,7 +134,7 @@ class ResourceNameTest {
     }
 
     @Test
-    void acceptsArbitraryBytesInPathLevels() {
+    void acceptsAnyByteInPathSegmentExceptSeparatorsNulAndNewline() {
         for (int b = 0; b < 256; b++) {
             ResourceName name = ResourceName.ofBytes(new byte[] {'/', (byte) b});
             boolean separates = b == '/' || b == '\\';
@@ -153,7 +153,7 @@ class ResourceNameTest {
     }
 
     @Test
-    void sequenceIsTransactionalWhenItsNameHasUppercasePrefix() {
+    void treatsSequenceAsTransactionalOnlyIfPrefixIsUppercaseS() {
         assertThat(ResourceName.of("_S_x[1]").isTransactional()).isTrue();
         assertThat(ResourceName.of("_s_x[1]").isTransactional()).isFalse();
         assertThat(ResourceName.of("xS").isTransactional()).isFalse();

@@ -112,7 +112,7 @@ class CompoundProtocolTest {
 
     @Test
     @Rule("LK-378")
-    void sendsRevocationReasonOnlyToClientsThatUseExtensions() {
+    void sendsRevocationReasonOnlyToClientsThatUseProtocolExtensions() {
         client.send(request("a", "mode=\"5\" create=\"1\" token=\"1\"")).receive();
         other.lock("b");
 

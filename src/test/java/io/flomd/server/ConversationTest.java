@@ -102,7 +102,7 @@ class ConversationTest {
     }
 
     @Test
-    void appliesUnlockFromDisconnectedClientAfterOutageEnds() {
+    void doesNotLoseUnlockWhenClientDisconnectsDuringOutage() {
         client.say(number());
         deliverAll();
         assertThat(client.sent.get(0)).contains("element=\"1\"");
@@ -177,7 +177,7 @@ class ConversationTest {
     }
 
     @Test
-    void includesFencingTokenInAllLaterGrantsAfterClientAsksForOne() {
+    void keepsSendingFencingTokensOnceClientHasAskedForOne() {
         client.say(lock("a"));
         deliverAll();
         client.say(lock("b") + lock("c").replace("lifespan", "token=\"1\" lifespan") + lock("d"));

@@ -81,7 +81,7 @@ class EffectInboxTest {
     }
 
     @Test
-    void addingToInboxDoesNotThrowAfterEventLoopHasStopped() {
+    void inboxStillAcceptsItemsAfterEventLoopHasStopped() {
         EffectInbox inbox = new EffectInbox(
                 task -> {
                     throw new RejectedExecutionException("ended");

@@ -60,7 +60,7 @@ class FlomServerTest {
 
     @Test
     @Rule("LK-223")
-    void rejectsConnectionsAboveTheLimit() {
+    void rejectsNewConnectionWhenConnectionLimitIsReached() {
         ServerSettings settings = TestServer.settings("127.0.0.1", "", KEEPALIVE, 2, Duration.ofSeconds(10));
         try (TestServer server = new TestServer(settings, EngineClock.WALL);
                 TestClient first = server.connect();

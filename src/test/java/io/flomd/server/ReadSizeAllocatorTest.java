@@ -32,7 +32,7 @@ class ReadSizeAllocatorTest {
     }
 
     @Test
-    void countsClientAsBlockedOnlyWhileItAwaitsAnAnswer() {
+    void keepsCountOfClientsThatAreWaitingForAnAnswerFromEngine() {
         Queue<Runnable> unanswered = new ConcurrentLinkedQueue<>();
         try (TestServer server = new TestServer(engine -> new EngineDecorator(engine) {
             @Override

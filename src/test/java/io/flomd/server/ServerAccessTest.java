@@ -77,7 +77,7 @@ class ServerAccessTest {
     }
 
     @Test
-    void warningDoesNotRevealNamesOfForbiddenResources() {
+    void omitsWarningAboutSimilarResourceThatClientMayNotAccess() {
         server = server("deny from=127.0.0.1 resource=secret*");
         try (TestClient client = server.connect()) {
             LockSession other = server.engine.open(new SessionInfo("test", "other", null, 0), effect -> {});

@@ -183,7 +183,7 @@ class SocketFileTest {
     }
 
     @Test
-    void onlyOneOfTwoConcurrentServersReplacesStaleSocket() throws Exception {
+    void onlyOneServerStartsWhenTwoRaceToReplaceStaleSocket() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         for (int round = 0; round < RACES; round++) {
             Path socket = folder.resolve("s" + round);

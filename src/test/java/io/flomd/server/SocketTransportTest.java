@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SocketTransportTest {
     @Test
-    void limitsSizeOfReadBuffer() {
+    void neverGrowsReadBufferBeyondMaximumSize() {
         EmbeddedChannel channel = new EmbeddedChannel();
         var reads = SocketTransport.READS.newHandle();
         for (int i = 0; i < 100; i++) {

@@ -32,7 +32,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void freesHandshakeSlotWhenFirstMessageArrives() throws Exception {
+    void stopsCountingConnectionAsPendingHandshakeAfterItsFirstMessage() throws Exception {
         SourceLimits limits = new SourceLimits(new ServerSettings.PerSource(0, 1, 0), System::nanoTime);
         SourceLimits.Permit first = limits.enter(address("192.0.2.7"));
         SourceLimits.Permit second = limits.enter(address("192.0.2.7"));
@@ -67,7 +67,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void doesNotTrackClientsWhenNoLimitApplies() throws Exception {
+    void doesNotTrackClientsToWhichNoPerAddressLimitApplies() throws Exception {
         SourceLimits bounded = new SourceLimits(new ServerSettings.PerSource(1, 1, 0), System::nanoTime);
         SourceLimits unbounded = new SourceLimits(ServerSettings.PerSource.UNBOUNDED, System::nanoTime);
         for (int i = 0; i < 3; i++) {
@@ -168,7 +168,7 @@ class SourceLimitsTest {
     }
 
     @Test
-    void serverDelaysExcessRequestsInsteadOfRefusingThem() {
+    void delaysRequestsAboveRateLimitInsteadOfRefusingThem() {
         ServerSettings settings =
                 TestServer.with(TestServer.settings("127.0.0.1"), "perSource", new ServerSettings.PerSource(0, 0, 10));
         try (TestServer server = new TestServer(settings, AccessRules.of(List.of()));

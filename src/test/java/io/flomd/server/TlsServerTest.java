@@ -160,7 +160,7 @@ class TlsServerTest {
     }
 
     @Test
-    void handlesMessageOfClientThatHalfClosesDuringHandshake() throws Exception {
+    void processesMessageEvenIfClientHalfClosesRightAfterSendingIt() throws Exception {
         server.close();
         server = new TestServer(
                 TestServer.withTls(
@@ -336,7 +336,7 @@ class TlsServerTest {
     }
 
     @Test
-    void disconnectsClientThatSendsGarbageAfterHandshakeAndKeepsServingOthers() throws Exception {
+    void disconnectsOnlyTheClientThatSendsInvalidTlsRecord() throws Exception {
         try (TlsClient client = connect(good);
                 TlsClient other = connect(good)) {
             other.send(lockMessage("s", 5, true)).receive();
@@ -349,7 +349,7 @@ class TlsServerTest {
     }
 
     @Test
-    void abortedHandshakesLeakNoConnections() throws Exception {
+    void doesNotLeakConnectionsWhenClientsAbortHandshakes() throws Exception {
         byte[] hello = Files.readAllBytes(good.certificate());
         for (int i = 0; i < 200; i++) {
             try (TestClient client = server.connect()) {

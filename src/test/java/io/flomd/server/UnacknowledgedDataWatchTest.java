@@ -101,7 +101,7 @@ class UnacknowledgedDataWatchTest implements UnacknowledgedDataWatch.Peer {
     }
 
     @Test
-    void doesNotReportClientAsVanishedAfterConnectionIsClosed() {
+    void doesNotReportClientAsUnreachableAfterConnectionIsClosed() {
         send();
         watch.cancel();
         pass(8000);

@@ -80,7 +80,7 @@ class UnreadAnswersTest {
     }
 
     @Test
-    void reportsSingleConnectionResetEvenIfManyAnswersArePending() {
+    void reportsConnectionResetOnlyOnceEvenIfManyAnswersAreUnsent() {
         try (TestServer server = server();
                 TestClient client = holder(server)) {
             fill(server, client);

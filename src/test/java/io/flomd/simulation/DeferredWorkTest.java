@@ -43,7 +43,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void clusterStaysConsistentWhenLockTableWorksInTinyBatches() throws ReflectiveOperationException {
+    void clusterStaysConsistentWhenLockTableDefersMostOfItsWork() throws ReflectiveOperationException {
         LongFunction<String> simulation = SeededCluster.WITH_FAULTS.of(small);
         for (long seed = 0; seed < Seeds.runs(CLUSTERS); seed++) {
             assertThat(simulation.apply(seed)).as("seed %s", seed).isNull();

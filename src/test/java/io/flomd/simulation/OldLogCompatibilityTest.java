@@ -19,7 +19,7 @@ class OldLogCompatibilityTest {
     private static final int SIMULATIONS = 20;
 
     @Test
-    void clusterStaysConsistentWhenStartedFromOldLog() throws IOException {
+    void clusterStaysConsistentWhenStartedFromRaftLogOfOlderRelease() throws IOException {
         List<Entry> log = Files.readAllLines(LOG, StandardCharsets.US_ASCII).stream()
                 .filter(line -> line.matches("\\d+ .*"))
                 .map(line -> line.split(" "))

@@ -41,7 +41,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void idleClusterKeepsWritingHeartbeatsUntilItIsUpgraded() {
+    void idleClusterKeepsWritingHeartbeatsAtOlderFeatureLevel() {
         start(3);
         long before = entries;
         assertThat(nodes).noneMatch(ClusterNode::isQuiescent);
@@ -72,7 +72,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void locksStaySafeUnderRandomFaultsInIdleCluster() {
+    void clientsNeverRelyOnLostLockWhenRandomFaultsHitIdleCluster() {
         Seeds.checkEach(
                 24,
                 random -> new ClusterSimulation(random, NODES, -1)
@@ -81,7 +81,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void sessionsOnHealthyNodesSurviveNodeFailureInQuietCluster() {
+    void keepsSessionsOnHealthyNodesWhenANodeFailsInMostlyIdleCluster() {
         Seeds.checkEach(
                 24,
                 random -> new ClusterSimulation(random, NODES, random.nextInt(NODES))
@@ -90,7 +90,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void locksStaySafeInIdleClusterWithRandomlyEnabledFeatures() {
+    void clientsNeverRelyOnLostLockWhenIdleClusterUsesRandomFeatures() {
         int[] quiescentVictims = new int[1];
         Seeds.checkEach(
                 48,

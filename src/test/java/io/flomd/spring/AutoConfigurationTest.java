@@ -66,7 +66,7 @@ class AutoConfigurationTest {
 
     /** Spring Boot evaluates class conditions from this metadata file, without loading the auto-configuration. */
     @Test
-    void metadataFileMatchesAutoConfigurationAnnotations() throws IOException {
+    void springAutoConfigureMetadataMatchesAnnotationsOnClasses() throws IOException {
         Properties said = new Properties();
         try (Reader file = Files.newBufferedReader(Starter.FILES.resolve("spring-autoconfigure-metadata.properties"))) {
             said.load(file);
@@ -378,7 +378,7 @@ class AutoConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"spring.aop.auto=false", "spring.aop.auto=true"})
-    void proxiesBeanWithLockedAnnotationEvenWhenSpringAopIsDisabled(String property) {
+    void createsProxyForBeanWithLockedAnnotationEvenWhenSpringAopIsDisabled(String property) {
         runner.withPropertyValues(property)
                 .withBean(Nightly.class)
                 .run(context -> assertThat(AopUtils.isCglibProxy(context.getBean(Nightly.class)))

@@ -104,7 +104,7 @@ class BugsOfOtherProvidersTest {
 
     /** ShedLock 1587: after a process was killed, its job did not run for the twelve hours of lockAtMostFor. */
     @Test
-    void lockOfDeadProcessIsReleasedWhenLeaseExpires() {
+    void releasesLockOfDeadProcessWhenItsLeaseExpires() {
         Instance killed = new Instance(server.address().getPort(), Duration.ofSeconds(1));
         new FlomLockProvider(killed.client)
                 .lock(new LockConfiguration(Instant.now(), "job", Duration.ofHours(12), Duration.ZERO))

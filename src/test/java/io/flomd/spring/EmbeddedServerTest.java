@@ -45,7 +45,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void lockedMethodsGetLocksAndFencingTokens() {
+    void providesLocksAndFencingTokensToAnnotatedMethods() {
         runner.withBean(Job.class).run(context -> {
             Job job = context.getBean(Job.class);
             long first = job.run().orElseThrow();
@@ -73,7 +73,7 @@ class EmbeddedServerTest {
     }
 
     @Test
-    void ignoresApplicationTlsSettings() {
+    void ignoresClientTlsBundleWhenServerIsEmbedded() {
         runner.withPropertyValues("flom.client.tls-bundle=locks")
                 .withBean(Job.class)
                 .run(context -> assertThat(context.getBean(Job.class).run()).isPresent());

@@ -157,7 +157,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void returnsNewLockAndInvalidatesOldOneWhenExtended() {
+    void replacesOldLockHandleWithNewOneWhenLockIsExtended() {
         SimpleLock lock = lock(Duration.ofSeconds(2));
         SimpleLock extended = lock.extend(LONG, Duration.ZERO).orElseThrow();
         assertThatIllegalStateException().isThrownBy(lock::unlock);
@@ -234,7 +234,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void ignoresMaximumHoldTimeInLeaseMode() {
+    void ignoresMaximumHoldTimeWhenConfiguredToHoldLockUntilJobEnds() {
         SimpleLock lock =
                 new FlomLockProvider(one.client, JobEnd.LEASE).lock(job(SHORT)).orElseThrow();
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());
@@ -243,7 +243,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void worksWithLockExtenderAndKeepAliveProvider() throws Throwable {
+    void supportsShedLockUtilitiesThatExtendALock() throws Throwable {
         DefaultLockingTaskExecutor jobs = new DefaultLockingTaskExecutor(provider);
         jobs.executeWithLock(
                 (Runnable) () -> {

@@ -60,7 +60,7 @@ class FlomLockRegistryLeakTest {
     }
 
     @Test
-    void leaksNoLocksWhenThreadsAreInterrupted() throws Exception {
+    void doesNotLeakLocksWhenThreadsAreInterrupted() throws Exception {
         AtomicInteger inside = new AtomicInteger();
         AtomicInteger together = new AtomicInteger();
         AtomicInteger interrupted = new AtomicInteger();

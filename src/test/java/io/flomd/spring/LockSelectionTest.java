@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  */
 class LockSelectionTest {
     @Test
-    void starterUsesSameLockUpgradeLimitAsServer() {
+    void starterAndServerAgreeOnHowManyHeldLocksARequestMayList() {
         assertThat(LockSelection.MAX_BESIDE).isEqualTo(Compound.MAX_BESIDE);
     }
 }

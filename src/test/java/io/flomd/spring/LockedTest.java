@@ -187,7 +187,7 @@ class LockedTest {
     }
 
     @Test
-    void exposesTokenOfInnermostLockedMethod() throws Exception {
+    void exposesFencingTokenOfInnermostLockedMethod() throws Exception {
         nested.a(() -> {
             OptionalLong ofA = LockedScope.token();
             nested.b(() -> {

@@ -52,7 +52,7 @@ class NativeHintsTest {
     }
 
     @Test
-    void registersHintsForLockedMethods() {
+    void registersReflectionHintsForLockedMethods() {
         new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, StoredOrders.class);
         assertThat(REFLECTION.onMethodInvocation(Orders.class, "change")).accepts(hints);
         assertThat(REFLECTION.onMethodInvocation(StoredOrders.class, "change")).accepts(hints);

@@ -103,7 +103,7 @@ class ObservedClientTest {
     }
 
     @Test
-    void uninterruptibleAcquireRetriesDuringOutageAndKeepsInterruptFlag() {
+    void keepsRetryingUninterruptiblyDuringOutageAndPreservesInterruptFlag() {
         try (ServerPlace place = new ServerPlace(0);
                 Instance waiting = new Instance(place.port(), Duration.ofSeconds(30))) {
             CompletableFuture<Boolean> isInterrupted = waiting.begin(() -> {

@@ -71,7 +71,7 @@ class RandomTransactionsTest {
     }
 
     @Test
-    void commitsWritesOnlyWhileLockIsHeld() throws SQLException {
+    void transactionCommitsOnlyWhileItsLockIsHeld() throws SQLException {
         try (TestServer server = new TestServer(Instance.LEASES);
                 Connection other = pool.getConnection()) {
             database.execute("create table writes(id int)");

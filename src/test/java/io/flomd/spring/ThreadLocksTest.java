@@ -227,7 +227,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void independentInnerTransactionCommitsEvenIfOuterTransactionLostItsLock() {
+    void commitsIndependentInnerTransactionEvenIfOuterOneLostItsLock() {
         run(shop -> assertThatExceptionOfType(LockLostException.class)
                 .isThrownBy(() -> inTransaction(manager, () -> {
                     shop.take(this::write);
@@ -359,7 +359,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void laterCallInSameTransactionExtendsHoldTimeOfLock() {
+    void extendsHoldTimeWhenSameTransactionRequestsLockAgainForLonger() {
         run(shop -> inTransaction(manager, () -> {
             shop.brief();
             shop.lengthy();

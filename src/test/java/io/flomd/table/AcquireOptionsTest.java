@@ -136,7 +136,7 @@ class AcquireOptionsTest {
 
     /** A flom command that runs inside another flom command is a nested task. */
     @Test
-    void nestedCommandSkipsQueueToAvoidDeadlock() {
+    void nestedTaskOvertakesHighPriorityWaiterToAvoidDeadlock() {
         acquire("/jobs/a", LockMode.EX, 1, priority(0), "1");
         acquire("/jobs", priority(AcquireOptions.MAX_PRIORITY));
         long inner = acquire("/jobs/b", LockMode.EX, 1, priority(0), "1:2");
@@ -177,7 +177,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void waiterForOneElementOfSetDoesNotBlockRequestsForFreeElements() {
+    void grantsFreeElementsOfResourceSetWhileClientWaitsForBusyElement() {
         AcquireOptions second = new AcquireOptions(0, null, "g", null, false);
         long holder = acquire("r.g.b", second);
         long waiter = acquire("r.g.b", second);
@@ -191,7 +191,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void grantsSeveralElementsOfSetToOneRequest() {
+    void grantsSeveralElementsOfResourceSetToOneRequest() {
         acquire("r.g.b", LockMode.EX, 2, priority(0));
         assertThat(holders()).containsExactly("r g");
         long two = acquire("r.g.b", LockMode.EX, 2, priority(0));
@@ -200,7 +200,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takingOverHeldLockBypassesEvenHighestPriorityWaiter() {
+    void grantsForcedTakeoverByOperatorAheadOfHighestPriorityWaiter() {
         long job = acquire("a", priority(0));
         acquire("a", priority(AcquireOptions.MAX_PRIORITY));
         log.clear();
@@ -213,7 +213,7 @@ class AcquireOptionsTest {
      * that a client can request.
      */
     @Test
-    void takeoverRevokesLockRegardlessOfHolderPriority() {
+    void operatorCanTakeLockByForceRegardlessOfPriority() {
         long job = acquire("/jobs/a", priority(0));
         long other = acquire("/jobs/b", priority(0));
         apply(new LockCommand.Acquire(new SessionId(0, job), 2, 0, request("/jobs/b", LockMode.EX, 1)));
@@ -226,7 +226,7 @@ class AcquireOptionsTest {
 
     /** This timestamp resource issues only one value per minute. */
     @Test
-    void takeoverEvictsNoHolderWhenLockCannotBeGrantedAnyway() {
+    void doesNotEvictHolderWhenForcedRequestCannotBeGrantedAnyway() {
         acquire("_t_%H%M[1]", priority(0));
         log.clear();
         acquire("_t_%H%M[1]", new AcquireOptions(0, null, null, "urgent", true));
@@ -234,7 +234,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takingSemaphorePermitByForceEvictsNewestHolderFirst() {
+    void evictsNewestHolderFirstWhenSemaphorePermitIsTakenByForce() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         long young = acquire("n[3]", LockMode.EX, 1, priority(0));
         acquire("n[3]", LockMode.EX, 1, new AcquireOptions(0, null, null, "urgent", true));
@@ -246,7 +246,7 @@ class AcquireOptionsTest {
      * not revoked.
      */
     @Test
-    void semaphoreTakeoverRevokesNoMoreLocksThanNeeded() {
+    void revokesNoMoreHoldersThanNeededWhenOperatorTakesSemaphoreByForce() {
         long old = acquire("n[3]", LockMode.EX, 2, priority(0));
         acquire("n[3]", LockMode.EX, 1, priority(0));
         log.clear();
@@ -255,7 +255,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void takingOverLockOnOnePathDoesNotRevokeLocksOnSiblingPaths() {
+    void doesNotRevokeLocksOnSiblingPathsWhenOperatorTakesOverOnePath() {
         long job = acquire("/jobs/a", priority(0));
         for (int i = 0; i < LockTable.MAX_LOST_PER_COMMAND; i++) {
             acquire("/jobs/" + i, priority(0));
@@ -287,7 +287,7 @@ class AcquireOptionsTest {
     }
 
     @Test
-    void rejectsOptionsOutsideTheirLimits() {
+    void rejectsOutOfRangePriorityAndOverlongGroupName() {
         assertThat(priority(AcquireOptions.MAX_PRIORITY).priority()).isEqualTo(9);
         assertThatThrownBy(() -> priority(AcquireOptions.MAX_PRIORITY + 1))
                 .hasMessage("priority 10 is not between 0" + " and 9");

@@ -22,7 +22,7 @@ class AttachmentsTest {
     private long nowMicros;
 
     @Test
-    void sessionLeaksNoResourcesWhenLockingRepeatedly() {
+    void doesNotAccumulateResourcesThatSessionHasLockedAndReleased() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -33,7 +33,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void sessionLeaksNoResourcesAfterReleasingManyLocks() {
+    void doesNotLeakResourcesWhenSessionReleasesManyLocks() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);
@@ -46,7 +46,7 @@ class AttachmentsTest {
     }
 
     @Test
-    void sessionLeaksNoResourcesAfterManyRefusedRequests() {
+    void doesNotLeakResourcesWhenManyRequestsOfOneSessionAreRefused() {
         open();
         for (int i = 0; i < MANY; i++) {
             acquire(A, "r" + i);

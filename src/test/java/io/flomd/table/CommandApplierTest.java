@@ -57,7 +57,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void ignoresAttemptToOpenSessionWithOutdatedId() {
+    void ignoresAttemptToOpenSessionUnlessItsIdIsHigherThanLastOneFromSameNode() {
         apply(open(B));
         assertThat(apply(new CloseSession(B, 1, now))).containsExactly("ended 2 CLOSED");
         assertIgnored(open(B));
@@ -80,7 +80,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void revokingSessionGrantsItsLocksToWaiters() {
+    void grantsLockToWaiterWhenSessionOfHolderIsRevoked() {
         apply(open(A));
         apply(open(B));
         apply(acquire(A, 1, R));
@@ -144,7 +144,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void appliesLoweredLimitOnlyToNewRequests() {
+    void appliesLoweredResourceLimitOnlyToNewRequests() {
         apply(open(A));
         apply(acquire(A, 1, R));
         apply(acquire(A, 2, ResourceName.of("s")));
@@ -178,7 +178,7 @@ class CommandApplierTest {
     }
 
     @Test
-    void truncatesLongClientTextToValidUnicode() {
+    void truncatesLongTextFromClientWithoutProducingInvalidUnicode() {
         String limit = "x".repeat(BoundedText.MAX_LENGTH);
         assertThat(BoundedText.of(limit)).isEqualTo(limit);
         assertThat(BoundedText.of(limit + "y")).isEqualTo(limit);

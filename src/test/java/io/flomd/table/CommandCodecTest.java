@@ -185,14 +185,14 @@ class CommandCodecTest {
      */
     @ParameterizedTest
     @CsvSource({"08, 06080a0c0e10", "0a, 06080a0c0e1012", "0e, 06080a0c0e101214"})
-    void decodesSettingsOfEarlierReleases(String kind, String limits) {
+    void decodesSettingsCommandsWrittenByOlderServerVersions(String kind, String limits) {
         long[] numbers = LongStream.rangeClosed(3, 2 + limits.length() / 2).toArray();
         assertThat(CommandCodec.read(HexFormat.of().parseHex("01" + kind + "0204" + limits + UTC)))
                 .isEqualTo(new LockCommand.Configure(1, 2, TestLimits.of(numbers), TableZone.UTC));
     }
 
     @Test
-    void errorMessageNamesUnknownFormatVersionOrCommandKind() {
+    void reportsWhichFormatVersionOrCommandKindIsUnknown() {
         assertThatThrownBy(() -> CommandCodec.read(new byte[] {2, 9, 0})).hasMessageContaining("version 2");
         assertThatThrownBy(() -> CommandCodec.read(new byte[] {1, 99, 0})).hasMessageContaining("kind 99");
     }
@@ -220,7 +220,7 @@ class CommandCodecTest {
     }
 
     @Test
-    void randomCompoundRequestsSurviveRoundTrip() {
+    void encodesAndDecodesRandomMultiLockRequestsWithoutLoss() {
         Seeds.check(
                 TRACES / 10,
                 CompoundTraces::of,

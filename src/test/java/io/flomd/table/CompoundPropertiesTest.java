@@ -26,12 +26,12 @@ class CompoundPropertiesTest {
     private static final int TRACES = 300;
 
     @Test
-    void keepsInvariantsOnRandomCompoundRequests() {
+    void keepsTableConsistentUnderRandomRequestsThatUseAllOptions() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
     }
 
     @Test
-    void tableStaysConsistentWhenUpgradedDuringRandomWorkload() {
+    void keepsTableConsistentWhenFeatureLevelIsRaisedDuringRandomWorkload() {
         Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
             List<LockCommand> steps = new ArrayList<>(trace.steps());
             steps.add(steps.size() / 2, new LockCommand.RaiseLevel(LockTable.LEVEL_4, 0));
@@ -43,7 +43,7 @@ class CompoundPropertiesTest {
 
     /** The other tests would prove little if their traces never reached these cases. */
     @Test
-    void randomCommandsReachRareOutcomesSuchAsDeadlockAndFullTable() {
+    void randomCommandsCoverRareCasesSuchAsDeadlockAndFullLockTable() {
         Set<String> cases = new TreeSet<>();
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = CompoundTraces.withDeadlocks(new Random(7_919L * seed));

@@ -126,7 +126,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void revokingOneLockAbortsPartlyGrantedRequest() {
+    void refusesWaitingMultiLockRequestWhenLockItAlreadyHoldsIsRevoked() {
         clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -141,7 +141,7 @@ class CompoundRequestsTest {
      * waiting for that resource.
      */
     @Test
-    void newRequestReplacesOverlappingRequestOfSameGroup() {
+    void newRequestReplacesWaiterInSameRequestGroupIfTheyShareAResource() {
         clients.connect(Wish.of("a", "b"));
         Client sharing = clients.connect(Wish.of("a", "z").group("deploy"));
         Client other = clients.connect(Wish.of("a", "y").group("deploy"));
@@ -173,7 +173,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"0, holds", "1, waits"})
-    void priorityRequestWaitsWhenItWouldDisplaceTooManyRequests(int beyondLimit, String state) {
+    void highPriorityRequestWaitsWhenTooManyOthersWouldHaveToYieldTheirLocks(int beyondLimit, String state) {
         clients.connect(Wish.of("b"));
         for (int i = 0; i < CompoundRequests.MAX_YIELDING + beyondLimit; i++) {
             clients.connect(Wish.of("a PR", "b"));
@@ -183,7 +183,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void waitingMultiLockRequestIsNotOvertakenByRequestWithTheSamePriority() {
+    void doesNotLetRequestOfEqualPriorityOvertakeWaitingMultiLockRequest() {
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("a", "b").priority(3));
 
@@ -191,7 +191,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void partlyGrantedRequestGivesUpLockToResolveDeadlock() {
+    void waitingMultiLockRequestGivesUpALockToResolveDeadlock() {
         Client thread = clients.connect(Wish.of("b").task("thread"));
         Client job = clients.lease(Wish.of("a", "b"));
         Client again = clients.connect(Wish.of("a").task("thread"));
@@ -209,7 +209,7 @@ class CompoundRequestsTest {
      * job's request goes on to wait for its second lock.
      */
     @Test
-    void reportsNoDeadlockWhenBackgroundJobWaitsForItsParent() {
+    void reportsNoDeadlockWhenBackgroundJobWaitsForLockHeldByItsParentTask() {
         Client blocker = clients.connect(Wish.of("a"));
         Client background = clients.connect(Wish.of("a", "b").task("1:2"));
         clients.connect(Wish.of("b").task("1"));
@@ -250,7 +250,7 @@ class CompoundRequestsTest {
 
     @Test
     @Rule("LK-376")
-    void takeoverRevokesHoldersOnlyIfItCanGetAllRequestedLocks() {
+    void revokesHoldersOnlyIfForcedTakeoverByOperatorCanGetAllRequestedLocks() {
         Client job = clients.connect(Wish.of("a", "_t_%H%M[1]"));
         Client other = clients.connect(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b").priority(9));
@@ -266,7 +266,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void waitingMultiLockRequestSurvivesTakeoverOfOneOfItsLocks() {
+    void grantsWaitingRequestEvenAfterAnotherClientTakesOneOfItsLocksByForce() {
         Client blocker = clients.connect(Wish.of("b"));
         Client job = clients.connect(Wish.of("a", "b"));
 
@@ -313,7 +313,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void leaseRemembersWhyItsLastFourRequestsWereRefused() {
+    void remembersWhyTheLastFourRequestsOfALeaseWereRefused() {
         Client client = clients.lease(Wish.of("a").under(99));
         for (int number = 2; number <= Leases.MAX_END_REASONS; number++) {
             client.ask(number, Wish.of("a").under(99));
@@ -329,7 +329,7 @@ class CompoundRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"4, true, 0", "4, false, 1", "3, true, 1"})
-    void reopeningLeaseShortensItOnlyOnExplicitRequest(int level, boolean shortens, int locksLeft) {
+    void shortensExistingLeaseOnlyWhenClientExplicitlyAsksForIt(int level, boolean shortens, int locksLeft) {
         Clients own = new Clients(level);
         Client client = own.lease(Wish.of("a"));
 

@@ -44,14 +44,14 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void expiresOneFullBatchOfResourcesWithoutLeavingBacklog() {
+    void leavesNoBacklogWhenExpiredResourcesFillExactlyOneBatch() {
         unused(SLICE);
         assertThat(tick(10 * SECOND)).hasSize(SLICE);
         assertThat(table.hasOverdueWork()).isFalse();
     }
 
     @Test
-    void processesTimestampWaitersInSmallerBatches() {
+    void usesSmallerBatchesForTimestampRequestsThanForOtherDeadlines() {
         for (int i = 0; i < 60; i++) {
             acquire(A, "_t_%s." + i + "[9]", 0);
             acquire(A, "_t_%s." + i + "[9]", 0);
@@ -90,7 +90,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void acceptsNewResourceWhenTableIsFullOfExpiredOnes() {
+    void acceptsNewResourceWhenTableIsFullOfExpiredResources() {
         unused(2 * SLICE);
         assertThat(acquire(B, "new", 10 * SECOND))
                 .hasSize(SLICE + 2)
@@ -98,7 +98,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void servesOverdueWaiterBeforeNewRequest() {
+    void grantsNextTimestampToExistingWaiterBeforeNewRequest() {
         waitForTime();
         assertThat(acquire(B, "_t_%M[9]", 60 * SECOND))
                 .hasSize(SLICE + 2)
@@ -106,7 +106,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void processesOverdueGrantsBeforeReleasingLock() {
+    void grantsPendingTimestampRequestBeforeHandlingLockRelease() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(commands.release(A, 60 * SECOND, name, false))))
@@ -115,7 +115,7 @@ class DeadlineBatchingTest {
     }
 
     @Test
-    void grantsPendingTimestampRequestBeforeHandlingItsRevocation() {
+    void grantsOverdueTimestampLockBeforeRevokingIt() {
         waitForTime();
         ResourceName name = ResourceName.of("_t_%M[9]");
         assertThat(texts(table.apply(new LockCommand.RevokeLock(A, name, 2, 60 * SECOND, "x"))))

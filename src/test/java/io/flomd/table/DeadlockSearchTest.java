@@ -113,7 +113,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void findsDeadlockWhenTaskWaitsForLockOfEnclosingTask() {
+    void findsDeadlockWhenSubtaskWaitsForLockHeldByItsParentTask() {
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);
         assertThat(Objects.requireNonNull(check("inner").deadlock()).describeToFirst())
@@ -121,7 +121,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void waitingForSiblingSubtaskIsNotADeadlock() {
+    void reportsNoDeadlockWhenSubtaskWaitsForAnotherSubtaskOfSameTask() {
         ask("outer", "a", "x", LockMode.EX);
         ask("one", "a:1", "y", LockMode.EX);
         ask("two", "a:2", "y", LockMode.EX);
@@ -143,7 +143,7 @@ class DeadlockSearchTest {
 
     /** The task may have abandoned its waiting request because the connection that carried the request broke. */
     @Test
-    void ignoresPossiblyDisconnectedWaiterWhenSearchingForDeadlock() {
+    void reportsNoDeadlockWhenWaitingTaskHasSinceUsedAnotherConnection() {
         ask("cut", "a", "x", LockMode.EX);
         ask("holder", "b", "y", LockMode.EX);
         ask("cut too", "a", "y", LockMode.EX);
@@ -161,7 +161,7 @@ class DeadlockSearchTest {
      */
     @ParameterizedTest
     @CsvSource({"2, true", "3, false"})
-    void deadlockSearchAssumesThatTaskWaitsOnlyForItsNewestSubtask(int level, boolean isDeadlock) {
+    void assumesThatFlomCommandWaitsOnlyForItsNewestNestedCommand(int level, boolean isDeadlock) {
         table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("other", "b", "y", LockMode.EX);
@@ -250,7 +250,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void deadlockDetectionIsOffInFirstLockTableVersion() {
+    void doesNotDetectDeadlocksAtFirstFeatureLevel() {
         table = new LockTable(LockTable.FIRST_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);

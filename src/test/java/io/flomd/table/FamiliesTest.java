@@ -45,14 +45,14 @@ class FamiliesTest {
         "r.g.b g, r.g.b r, refused NOT_COVERED",
         "r.g.b g, r.g.b 2, refused NOT_COVERED"
     })
-    void refusesChildLockBeyondTheScopeOfItsParent(String parent, String child, String state) {
+    void refusesChildLockThatAsksForMoreThanItsParentHolds(String parent, String child, String state) {
         long token = clients.connect(Wish.of(parent)).token();
 
         assertThat(clients.connect(Wish.of(child).under(token)).state()).isEqualTo(state);
     }
 
     @Test
-    void locksResourceIndependentlyWhenOptionalParentDoesNotCoverIt() {
+    void grantsOrdinaryLockWhenResourceIsOutsideOptionalParentLock() {
         long token = clients.connect(Wish.of("a")).token();
 
         clients.connect(Wish.of("a", "b").under(new Parent(token, null, true)));
@@ -72,7 +72,7 @@ class FamiliesTest {
     }
 
     @Test
-    void childLocksTakeTurnsUsingSetElementHeldByParent() {
+    void childLocksTakeTurnsUsingResourceSetElementThatTheirParentHolds() {
         long token = clients.connect(Wish.of("r.g.b g")).token();
         Client first = clients.connect(Wish.of("r.g.b").under(token));
         Client second = clients.connect(Wish.of("r.g.b").under(token));
@@ -130,7 +130,7 @@ class FamiliesTest {
     }
 
     @Test
-    void takeoverOfSequenceLockYieldsNextValue() {
+    void clientThatForciblyAcquiresSequenceLockGetsTheNextNumber() {
         Client parent = clients.connect(Wish.of("_S_x[1]"));
         clients.connect(Wish.of("_S_x[1]").under(parent.token()));
         parent.release();
@@ -152,7 +152,7 @@ class FamiliesTest {
     }
 
     @Test
-    void allowsTakeoverOfLockThatHasMaximumNumberOfChildLocks() {
+    void operatorCanTakeOverLockThatHasMaximumNumberOfChildLocks() {
         long token = clients.connect(Wish.of("/t")).token();
         for (int i = 1; i < LockTable.MAX_CHILDREN; i++) {
             clients.connect(Wish.of("/t/" + i).under(token));
@@ -169,7 +169,7 @@ class FamiliesTest {
      * The takeover finds each child lock twice: once through its parent lock, and once as a holder in the same tree.
      */
     @Test
-    void takeoverSucceedsWithMaximumNumberOfChildLocks() {
+    void canTakeOverLockByForceEvenIfItHasMaximumNumberOfChildLocks() {
         long token = clients.connect(Wish.of("/t/a")).token();
         for (int i = 0; i < LockTable.MAX_CHILDREN; i++) {
             clients.connect(Wish.of("/t/a/" + i).under(token));

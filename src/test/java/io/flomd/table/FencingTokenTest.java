@@ -26,7 +26,7 @@ class FencingTokenTest {
 
     /** Nodes of older releases do not raise the token, and all replicas must issue the same tokens. */
     @Test
-    void ignoresAttemptToRaiseFencingTokenUntilClusterIsUpgraded() {
+    void doesNotRaiseFencingTokenCounterWhileClusterMayHaveOlderNodes() {
         Clients clients = new Clients(LockTable.LEVEL_3 - 1);
         clients.table().raiseToken(1_000);
 

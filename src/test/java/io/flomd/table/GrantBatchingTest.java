@@ -63,7 +63,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void resumesDeferredGrantsAfterSnapshotRestore() {
+    void continuesGrantingLocksInBatchesAfterRestoreFromSnapshot() {
         acquire(A, "/x", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "/x/" + i, LockMode.PR, true);
@@ -117,7 +117,7 @@ class GrantBatchingTest {
     }
 
     @Test
-    void processesLongQueueInBatchesAfterLimitIsLowered() {
+    void refusesWaitersInBatchesAfterMaxNumberOfTimestampsIsLowered() {
         acquire(A, "_t_%S[1]", LockMode.EX, true);
         for (int i = 0; i < MANY; i++) {
             acquire(B, "_t_%S[1]", LockMode.EX, true);

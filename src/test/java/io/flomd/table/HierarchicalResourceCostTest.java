@@ -59,7 +59,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void grantsReleasedPathInLinearTimeWhenManyReadersAndWritersWait() {
+    void grantsLocksInLinearTimeWhenManyReadersAndWritersWaitForAPath() {
         LockTable table = table(16);
         acquire(table, HOLDER, "/a", LockMode.EX);
         for (int i = 0; i < MANY; i++) {
@@ -101,7 +101,7 @@ class HierarchicalResourceCostTest {
     }
 
     @Test
-    void lockingAPathStaysFastWhenManyOfItsDescendantsAreLocked() {
+    void staysFastWhenLockingPathThatHasManyLockedDescendants() {
         LockTable table = table(16);
         for (int i = 0; i < MANY; i++) {
             acquire(table, HOLDER, "/a/b/" + i, LockMode.PR);

@@ -150,7 +150,7 @@ class LeaseOrderTest {
 
     /** Commands for connection sessions and for nodes must not apply to the session of a lease. */
     @Test
-    void leaseIsUnaffectedByConnectionAndNodeCommands() {
+    void ignoresCommandsMeantForConnectionsOrNodesWhenTheyTargetALease() {
         LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
         conversation().subList(0, 2).forEach(table::apply);
         byte[] before = WholeTable.snapshot(table);

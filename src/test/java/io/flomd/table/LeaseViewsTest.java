@@ -28,7 +28,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void lockRequestHasNoFinalStatusUntilItEnds() {
+    void reportsLockRequestAsEndedOnlyAfterItsLockIsReleased() {
         Client client = clients.lease(Wish.of("a"));
         assertThat(table.endedRequest(client.key(), 1)).isNull();
 

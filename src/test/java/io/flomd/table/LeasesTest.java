@@ -19,7 +19,7 @@ class LeasesTest {
     private final LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
 
     @Test
-    void reusingRequestNumberDoesNotAcquireAnotherLock() {
+    void doesNotGrantAnotherLockWhenClientReusesRequestNumber() {
         open(ANNA, 30);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE))
                 .containsExactly("created a", "granted 2.1 token 1 now", "stands 1 HELD token 1");
@@ -40,7 +40,7 @@ class LeasesTest {
     }
 
     @Test
-    void doesNotGrantLockRequestThatArrivesAfterItsOwnRelease() {
+    void doesNotGrantLockWhenReleaseMessageArrivesBeforeTheRequest() {
         open(ANNA, 30);
         assertThat(release(ANNA, 7)).containsExactly("stands 7 RELEASED");
         assertThat(acquire(ANNA, 7, "a", LockTimes.NONE)).containsExactly("stands 7 RELEASED");
@@ -115,7 +115,7 @@ class LeasesTest {
     }
 
     @Test
-    void grantsDelayedRequestOnlyOnce() {
+    void doesNotGrantRequestAgainAfterItsLockWasReleased() {
         open(ANNA, 30);
         releaseAll(2, 100);
         assertThat(acquire(ANNA, 1, "a", LockTimes.NONE)).contains("stands 1 HELD token 1");
@@ -127,7 +127,7 @@ class LeasesTest {
     }
 
     @Test
-    void acceptsLateRequestUnlessItsRequestNumberWasAlreadyUsed() {
+    void acceptsOutOfOrderRequestUnlessItsNumberWasAlreadyUsed() {
         open(ANNA, 30);
         acquire(ANNA, 3, "a", LockTimes.NONE);
         release(ANNA, 9);
@@ -145,7 +145,7 @@ class LeasesTest {
     }
 
     @Test
-    void remembersOnlyLimitedNumberOfGapsInRequestNumbering() {
+    void forgetsOldestSkippedRequestNumbersWhenClientSkipsTooMany() {
         open(ANNA, 30);
         // Use only even request numbers, so that each odd number is recorded as skipped.
         for (int even = 2; even <= 2 * (SkippedNumbers.MAX_RANGES + 1); even += 2) {
@@ -169,7 +169,7 @@ class LeasesTest {
      * numbers that are skipped from then on.
      */
     @Test
-    void tracksUnusedRequestNumbersOnlyAfterClusterUpgrade() {
+    void remembersRequestNumbersSkippedByClientOnlyAtNewerFeatureLevel() {
         LockTable risen = new LockTable(2, table.state.limits, TableZone.UTC, 1);
         risen.apply(new LeaseCommand.Open(ANNA, 0, CLIENT, 30 * SECOND));
         for (int number = 10; number < 10 + EndedRequests.REMEMBERED + 1; number++) {
@@ -202,7 +202,7 @@ class LeasesTest {
     }
 
     @Test
-    void extendingMinimumHoldTimeAlsoExtendsMaximum() {
+    void extendsMaximumHoldTimeWhenMinimumIsRaisedAboveIt() {
         open(ANNA, 3600);
         acquire(ANNA, 1, "a", new LockTimes(0, 10 * SECOND, 0));
         assertThat(acquire(ANNA, 1, "a", new LockTimes(0, 0, 60 * SECOND)))

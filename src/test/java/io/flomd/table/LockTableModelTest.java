@@ -92,7 +92,7 @@ class LockTableModelTest {
     }
 
     @Test
-    void matchesReferenceModelOnCompoundRequests() {
+    void matchesReferenceModelOnRandomRequestsThatCombineAllOptions() {
         Seeds.check(COMPOUND_TRACES, CompoundTraces::of, trace -> {
             LockTable table = trace.newTable();
             ReferenceLockTable reference = trace.newReference();
@@ -132,7 +132,7 @@ class LockTableModelTest {
     }
 
     @Test
-    void matchesReferenceModelWhenClientsReachResourceLimit() {
+    void tableMatchesReferenceModelWhenOneClientAddressUsesTooManyResources() {
         AtomicLong refused = new AtomicLong();
         Seeds.check(TRACES_PER_TYPE, Traces::ofSources, trace -> {
             LockTable table = trace.newTable();

@@ -26,7 +26,7 @@ class LockTableReplicaTest {
     private static final int TRACES_ANYWHERE = 150;
 
     @Test
-    void restoredTableMatchesOriginalOnRandomCommands() {
+    void restoredTableRespondsToRandomCommandsExactlyLikeOriginalTable() {
         Seeds.check(MIXED_TRACES, Traces::mixed, LockTableReplicaTest::survivesRestoring);
     }
 
@@ -52,12 +52,12 @@ class LockTableReplicaTest {
     }
 
     @Test
-    void restoredTableMatchesOriginalWithLongQueues() {
+    void restoresIdenticalTableFromSnapshotWhenWaitQueuesAreLong() {
         Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableReplicaTest::survivesRestoring);
     }
 
     @Test
-    void tableWithManyDeadlinesIsRestoredCorrectlyFromSnapshot() {
+    void restoresTableCorrectlyFromSnapshotWhenManyDeadlinesAreDueAtOnce() {
         Seeds.check(TRACES_OF_MANY, Traces::many, LockTableReplicaTest::survivesRestoring);
     }
 

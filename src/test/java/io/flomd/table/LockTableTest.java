@@ -53,7 +53,7 @@ class LockTableTest {
     }
 
     @Test
-    void closingSessionCancelsItsWaitingRequestsForChildPaths() {
+    void cancelsWaitingRequestsForChildPathsWhenTheirSessionCloses() {
         open(A, B, C);
         acquire(A, "/t", LockMode.EX);
         acquire(B, "/t/x/1", LockMode.PR);
@@ -93,7 +93,7 @@ class LockTableTest {
     }
 
     @Test
-    void grantsEachClientTheNextFreeElementOfASet() {
+    void grantsEachClientTheNextFreeElementOfResourceSet() {
         open(A, B, C);
         assertThat(acquire(A, "a.b", LockMode.NL)).contains("granted 1.1 token 1 now a");
         assertThat(acquire(B, "a.b", LockMode.NL)).contains("granted 2.1 token 2 now b");
@@ -102,7 +102,7 @@ class LockTableTest {
     }
 
     @Test
-    void pathConflictsOnlyWithItsAncestorsAndDescendants() {
+    void blocksOnlyAncestorsAndDescendantsOfLockedPath() {
         open(A, B, C);
         acquire(A, "/a/b", LockMode.EX);
         assertThat(acquire(B, "/a", LockMode.EX)).containsExactly("enqueued 2.1 now");
@@ -125,7 +125,7 @@ class LockTableTest {
     }
 
     @Test
-    void newOvertakeLimitDoesNotCountEarlierOvertakes() {
+    void startsCountingHowOftenWaiterIsOvertakenOnlyOnceLimitIsSet() {
         open(A, B, C);
         configure(1, -1);
         acquire(A, "r", LockMode.PR);
@@ -152,7 +152,7 @@ class LockTableTest {
     }
 
     @Test
-    void detectsWhetherLimitsOrTimeZoneHaveChanged() {
+    void detectsChangeOfLockTableLimitsOrTimeZone() {
         configure(1, 5);
         LockLimits limits = TestLimits.of(10, 10, 10, 5, 10);
         assertThat(table.hasSettings(limits, TableZone.UTC)).isTrue();

@@ -30,7 +30,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void releasesLocksOfLostNodeInBatchesWhenThereAreMany() {
+    void releasesLocksInBatchesWhenLostNodeHeldManyOfThem() {
         hold(FIRST, SLICE - 1);
         hold(SECOND, 2);
         hold(THIRD, 1);
@@ -62,7 +62,7 @@ class LostNodeBatchingTest {
     }
 
     @Test
-    void cleanupOfLostNodeKeepsItsNewSessions() {
+    void keepsNewSessionOfLostNodeWhileClosingItsOldSessions() {
         hold(FIRST, SLICE);
         hold(SECOND, 1);
         lose(2);

@@ -91,7 +91,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void waiterForMissingResourceCountsTowardsMemoryLimit() {
+    void memoryLimitAppliesToRequestWaitingForResourceToBeCreated() {
         ResourceName name = ResourceName.of("r");
         long needed = MemoryEstimate.ofRequest(name);
         assertThat(first(needed - 1, name, false)).isInstanceOf(LockEffect.Refused.class);

@@ -81,7 +81,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void waiterThatStaysBlockedDoesNotDelayGrantsOnSiblingPaths() {
+    void blockedWaiterDoesNotDelayLockRequestsForSiblingPaths() {
         SessionId top = session();
         acquire(top, "/t", LockMode.PR, true);
         SessionId twice = session();
@@ -106,7 +106,7 @@ class OverdueWorkTest {
      * must later remove the resource as unused.
      */
     @Test
-    void unusedResourceExpiresAtSameTimeAfterRestoreFromSnapshot() {
+    void restoringSnapshotDoesNotChangeExpiryTimeOfUnusedResource() {
         for (int i = 0; i < MANY + SLICE; i++) {
             acquire(session(), "/x/" + i, LockMode.PR, false);
         }
@@ -123,7 +123,7 @@ class OverdueWorkTest {
     }
 
     @Test
-    void resumesIssuingTimestampsAfterTimestampLimitIsRaised() {
+    void resumesIssuingTimestampsAfterTheirMaximumNumberIsRaised() {
         acquire(session(), "_t_%S[9]", LockMode.EX, true);
         apply(new LockCommand.Tick(5_000_000));
         acquire(session(), "_t_%S[9]", LockMode.EX, true);

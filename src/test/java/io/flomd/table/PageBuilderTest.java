@@ -52,7 +52,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void pageLimitCountsScannedItemsRatherThanMatchingItems() {
+    void countsNonMatchingItemsTowardsPageLimit() {
         openSessions();
         for (int i = 0; i < SESSIONS; i++) {
             acquire(i, "/a/" + i, true);
@@ -78,7 +78,7 @@ class PageBuilderTest {
     }
 
     @Test
-    void pagingStaysConsistentWhenLockIsReleasedBetweenPages() {
+    void doesNotSkipOrRepeatEntriesWhenLockIsReleasedBetweenPages() {
         openSessions();
         for (int i = 0; i < 30; i++) {
             acquire(i, "n[20]", true);

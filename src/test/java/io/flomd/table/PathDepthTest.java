@@ -20,7 +20,7 @@ class PathDepthTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void grantsPathAtDepthLimitAndRefusesDeeperOne() {
+    void grantsLockOnPathOfMaximumDepthButRefusesDeeperPath() {
         LockTable table = opened(LockLimits.INITIAL);
         assertThat(acquire(table, A, path(DEFAULT_LEVELS))).contains("granted 1.1 token 1 now");
         assertThat(acquire(table, B, path(DEFAULT_LEVELS + 1))).containsExactly("refused 2.1 PATH_TOO_DEEP now");
@@ -38,7 +38,7 @@ class PathDepthTest {
     }
 
     @Test
-    void grantsAndReleasesPathsOfMaximumConfigurableDepth() {
+    void grantsAndReleasesLocksOnPathsOfMaximumConfigurableDepth() {
         int most = (int) TableLimit.PATH_LEVELS.max();
         LockTable table = opened(limits(most));
         acquire(table, A, "precious");
@@ -61,7 +61,7 @@ class PathDepthTest {
     }
 
     @Test
-    void changingDepthLimitKeepsExistingLocks() {
+    void keepsExistingLocksWhenPathDepthLimitIsLowered() {
         LockTable table = opened(limits(3));
         acquire(table, A, "/a/b/c");
         table.apply(new LockCommand.Configure(1, 0, limits(2), TableZone.UTC));

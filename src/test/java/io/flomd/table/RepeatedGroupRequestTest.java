@@ -38,7 +38,7 @@ class RepeatedGroupRequestTest {
         "deploy[1], deploy[2], , 0, true",
         ", , , 1, false",
     })
-    void resentRequestDoesNotReplaceNewerRequestOfSameGroup(
+    void resentRequestDoesNotReplaceNewerWaiterWithSameGroupName(
             @Nullable String waiter, @Nullable String arriving, @Nullable String reason, int millis, boolean stays) {
         open(HOLDER, null);
         open(WAITER, waiter);

@@ -45,14 +45,14 @@ class ResourcesPerAddressTest {
 
     @ParameterizedTest
     @CsvSource({"unix, local", "unix, 192.0.2.7:1", "tcp, unknown", "tcp, [fe80]:1"})
-    void perAddressLimitDoesNotApplyToClientsWithoutIpAddress(String transport, String peer) {
+    void doesNotLimitNumberOfResourcesForClientsWithoutIpAddress(String transport, String peer) {
         for (String name : List.of("a", "b", "c")) {
             assertThat(ask(open(transport, peer), name)).isEqualTo("granted");
         }
     }
 
     @Test
-    void resourceCountsTowardsQuotaEvenAfterItsCreatorDisconnects() {
+    void stillCountsResourceTowardsAddressQuotaAfterItsCreatorDisconnects() {
         SessionId count = open("tcp", HOST);
         SessionId other = open("tcp", "192.0.2.8:1");
         ask(count, "a");
@@ -71,7 +71,7 @@ class ResourcesPerAddressTest {
     }
 
     @Test
-    void newPerAddressLimitDoesNotCountExistingResources() {
+    void doesNotCountResourcesCreatedBeforeAddressQuotaWasEnabled() {
         table = new LockTable(LIMITS.with(TableLimit.RESOURCES_PER_SOURCE, 0), TableZone.UTC, 1);
         SessionId session = open("tcp", HOST);
         for (String name : List.of("a", "b", "c")) {

@@ -32,7 +32,7 @@ class SelfBlockedWaitsCostTest {
     }
 
     @Test
-    void releaseStaysFastWhenManyHoldersWaitForStrongerLock() {
+    void releasesLockQuicklyWhenManyHoldersWaitForStrongerLock() {
         crowd("simple", LockMode.NL, 0, 0, 0);
     }
 

@@ -71,7 +71,7 @@ class SelfBlockedWaitsTest {
     }
 
     @Test
-    void refusesSelfDeadlockedWaiterWhenOvertakingIsTurnedOff() {
+    void refusesWaiterThatDeadlocksItselfOnceQueueOrderBecomesStrict() {
         table = table(5);
         acquire(A, "n[4]", 1);
         acquire(C, "n[4]", 2);

@@ -237,7 +237,7 @@ class SequenceAndTimestampTest {
     }
 
     @Test
-    void refusesSecondLockWhenTimestampFormatCannotProduceANewValue() {
+    void refusesSecondRequestForTimestampWhenItsFormatAllowsNoNewValue() {
         LockTable table = table(LockLimits.INITIAL, "UTC");
         for (String format : new String[] {"%%H%C", "%%S", "%%H%Y", "%%S%B"}) {
             String name = "_t_" + format + "[9]";

@@ -18,7 +18,7 @@ class TableExcerptTest {
     private final Clients clients = new Clients();
 
     @Test
-    void copiesOnlyResourcesThatARevocationCanAffect() {
+    void excerptContainsOnlyResourcesThatARevocationCanAffect() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("unrelated"));
@@ -32,7 +32,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void excerptContainingParentLockAlsoContainsItsChildLocks() {
+    void dryRunOfRevokingParentLockAlsoEndsItsChildLocks() {
         Client parent = clients.lease(Wish.of("/prod"));
         Client running = clients.connect(Wish.of("/prod/db").under(parent.token()));
         Client waiting = clients.connect(Wish.of("/prod/db").under(parent.token()));
@@ -44,7 +44,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void partialCopyOfTableIncludesEveryResourceThatSessionHolds() {
+    void excerptContainsEveryResourceThatTheSessionHolds() {
         Client holder = clients.connect(Wish.of("a"));
         holder.ask(Wish.of("b"));
         Client waiter = clients.connect(Wish.of("b"));
@@ -56,7 +56,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void omittedResourcesStillCountTowardsResourceLimit() {
+    void countsResourcesOutsideTheExcerptTowardsResourceLimit() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("unrelated"));
         Client waiter = clients.connect(Wish.of("a", "b"));
@@ -68,7 +68,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void returnsNullWhenExcerptWouldHaveTooManyEntries() {
+    void returnsNullWhenPartOfTableToBeCopiedExceedsSizeLimit() {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("a"));
         ResourceName name = ResourceName.of("a");
@@ -79,7 +79,7 @@ class TableExcerptTest {
     }
 
     @Test
-    void returnsNoExcerptForClosedSession() {
+    void returnsNoExcerptOfLockTableForClosedSession() {
         Client holder = clients.connect(Wish.of("a"));
         holder.close();
 

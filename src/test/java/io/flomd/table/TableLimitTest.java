@@ -41,7 +41,7 @@ class TableLimitTest {
 
     @ParameterizedTest
     @EnumSource
-    void acceptsRequestsUpToEachTableLimitAndRefusesTheNext(TableLimit limit) {
+    void enforcesEachLockTableSizeLimitAtExactlyItsConfiguredValue(TableLimit limit) {
         long number = limit == TableLimit.TABLE_BYTES
                 ? NUMBER * MemoryEstimate.ofLockedResource(ResourceName.of("a"))
                 : NUMBER;
@@ -76,7 +76,7 @@ class TableLimitTest {
 
     @ParameterizedTest
     @EnumSource
-    void rejectsLimitValueOutOfRange(TableLimit limit) {
+    void rejectsOutOfRangeValueForEveryLockTableLimit(TableLimit limit) {
         String range = limit.key() + " %d must be between " + limit.min() + " and " + limit.max();
         assertThatThrownBy(() -> LockLimits.INITIAL.with(limit, limit.min() - 1))
                 .isInstanceOf(IllegalArgumentException.class)

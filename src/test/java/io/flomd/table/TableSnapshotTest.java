@@ -30,7 +30,7 @@ class TableSnapshotTest {
     private final SessionCommands commands = new SessionCommands();
 
     @Test
-    void restoresLargeTableFromSegmentsOfBoundedSize() {
+    void restoresLargeTableFromSnapshotThatIsSplitIntoSmallSegments() {
         fill(20_000);
         List<byte[]> segments = segments();
         assertThat(segments.size()).isGreaterThan(10);
@@ -104,7 +104,7 @@ class TableSnapshotTest {
     }
 
     @Test
-    void enforcesNewLimitsWhenRestoredTableIsReconfigured() {
+    void canLowerResourceLimitOfTableRestoredFromSnapshot() {
         fill(2);
         LockTable restored = WholeTable.restore(WholeTable.snapshot(table));
         restored.apply(new LockCommand.Configure(

@@ -87,7 +87,7 @@ class TableViewTest {
     }
 
     @Test
-    void rejectsQueryWithZeroLimitOrConflictingFilters() {
+    void rejectsQueryThatAsksForZeroResultsOrHasConflictingFilters() {
         assertThatThrownBy(() -> ViewQuery.all(0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new ViewQuery(Part.EVERYTHING, ResourceName.of("a"), "", A, null, 1))
                 .isInstanceOf(IllegalArgumentException.class);

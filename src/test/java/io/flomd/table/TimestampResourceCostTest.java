@@ -50,7 +50,7 @@ class TimestampResourceCostTest {
                 "%%M%a%Z%z",
                 "%%H%B%A%U"
             })
-    void limitsWorkPerRequestWhenFormatYieldsRepeatingTimestamps(String start) {
+    void requestStaysCheapWhenTimestampFormatKeepsProducingTheSameText(String start) {
         String format = start + "%C".repeat(TimestampFormat.MAX_CODES - start.length() / 2);
         ResourceName name = ResourceName.of("_t_" + format + "[1000]");
         table.apply(SessionCommands.open(A, 0));
@@ -67,7 +67,7 @@ class TimestampResourceCostTest {
     }
 
     @Test
-    void issuingTimestampStaysCheapAfterTimeZoneChange() {
+    void findsUnusedTimestampInFewAttemptsAfterTimeZoneChange() {
         ResourceName name = ResourceName.of("_t_%M[1000]");
         table.apply(SessionCommands.open(A, 0));
         AcquireRequest request = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);

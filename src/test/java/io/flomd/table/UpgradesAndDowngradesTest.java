@@ -69,7 +69,7 @@ class UpgradesAndDowngradesTest {
     }
 
     @Test
-    void atMost200UpgradesMayWaitForOneResource() {
+    void refusesLockUpgradeWhen200UpgradesAlreadyWaitForSameResource() {
         // Disable the overtaking limit, so that each task gets its shared lock even though the upgrades of earlier
         // tasks are waiting.
         clients.apply(new LockCommand.Configure(1, 0, TestLimits.of(1_000, 1_000, 10, -1), TableZone.UTC));

@@ -35,7 +35,7 @@ class LockInvariantsTest {
         "x.y, x.y, EX, EX, x, an element held twice",
         "_s_x[1], _s_x[1], EX, EX, 1, an element was handed out twice"
     })
-    void detectsIncompatibleHolders(
+    void checkerReportsViolationWhenTwoClientsHoldConflictingLocks(
             String first,
             String second,
             LockMode firstMode,
@@ -49,7 +49,7 @@ class LockInvariantsTest {
     }
 
     @Test
-    void detectsTokensThatDoNotIncrease() {
+    void detectsFencingTokensThatDoNotIncrease() {
         create("a");
         grant(1, "a", LockMode.PR, 2, null);
         grant(2, "a", LockMode.PR, 2, null);

@@ -19,7 +19,7 @@ class SeedsTest {
     }
 
     @Test
-    void reportsSeedOfInputThatCannotBeShrunk() {
+    void reportsRandomSeedWhenRandomizedCheckFails() {
         assertThatThrownBy(() -> Seeds.checkEach(100, random -> allDiffer(numbers(random))))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageMatching("-Dseed=\\d+: two are equal");

@@ -20,7 +20,7 @@ class SystemRequirementsTest {
     }
 
     @Test
-    void missingRequirementFailsTestOnlyInStrictMode() {
+    void skipsTestWhenSystemRequirementIsMissingButFailsItInStrictMode() {
         assertThatThrownBy(() -> SystemRequirements.refuse("a reason of this test", null))
                 .isInstanceOf(TestAbortedException.class)
                 .hasMessageContaining("a reason of this test");

@@ -27,7 +27,7 @@ class TracesTest {
     private final Set<ResourceType> grantedLate = EnumSet.noneOf(ResourceType.class);
 
     @Test
-    void randomTracesCoverCommonEffectsAndRefusalReasons() {
+    void randomCommandSequencesCoverCommonOutcomesAndRefusalReasons() {
         for (int seed = 0; seed < TRACES; seed++) {
             Trace trace = Traces.mixed(new Random(seed));
             ReferenceLockTable table = trace.newReference();
@@ -69,7 +69,7 @@ class TracesTest {
     }
 
     @Test
-    void everyKindOfRandomTraceIncludesConfigurationChanges() {
+    void everyRandomCommandGeneratorProducesConfigurationChanges() {
         List<Function<Random, Trace>> generators =
                 new ArrayList<>(List.of(Traces::mixed, Traces::crowded, Traces::many, Traces::anywhere));
         for (ResourceType type : ResourceType.values()) {
@@ -88,7 +88,7 @@ class TracesTest {
     }
 
     @Test
-    void generatedCommandsSometimesMakeLockTableDeferWork() {
+    void someGeneratedCommandsCauseTooMuchWorkToFinishInOneStep() {
         LockTable table = Traces.many(new Random(1)).newTable();
         int behind = 0;
         for (LockCommand command : Traces.many(new Random(1)).commands()) {

@@ -82,7 +82,7 @@ class ApiBodyTest {
     }
 
     @Test
-    void treatsJsonNullAsAbsent() throws IOException, InterruptedException {
+    void treatsNullJsonFieldAsMissing() throws IOException, InterruptedException {
         assertThat(put(utf8("{\"name\":\"a\",\"count\":null}"), KEY, "k").body().has("count"))
                 .isFalse();
         assertWrong("{\"name\":null}", "name", "1 to 12000 characters");

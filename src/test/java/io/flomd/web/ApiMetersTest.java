@@ -24,7 +24,7 @@ class ApiMetersTest {
     }
 
     @Test
-    void countsOversizedPreviewsOfLockRelease() {
+    void countsRevocationPreviewsThatAreOmittedForBeingTooLarge() {
         meters.accept(HttpEvent.PREVIEW_TOO_LARGE);
 
         assertThat(registry.get("flom.console.limits")

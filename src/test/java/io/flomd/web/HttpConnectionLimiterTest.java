@@ -53,7 +53,7 @@ class HttpConnectionLimiterTest {
     }
 
     @Test
-    void closedConnectionIsSubtractedFromConnectionCountOnlyOnce() {
+    void decrementsConnectionCountOnlyOnceWhenConnectionCloses() {
         EmbeddedChannel gone = connect();
         Channel seen = seenBefore(gone.pipeline().get("flomd-http-connections"));
         gone.close();

@@ -169,7 +169,7 @@ class LongPollConnectionsTest {
     }
 
     @Test
-    void answeredLongPollConnectionCountsTowardsConnectionLimit() throws IOException {
+    void connectionCountsTowardsConnectionLimitOnceItsLongPollIsAnswered() throws IOException {
         try (RouteServer server = start(Duration.ofMinutes(10))) {
             ask(server).close();
             List<Socket> waits = List.of(ask(server), ask(server));

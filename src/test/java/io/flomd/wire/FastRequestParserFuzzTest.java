@@ -55,7 +55,7 @@ class FastRequestParserFuzzTest extends FuzzHarness {
     }
 
     @Test
-    void parsesAllRecordedRequestsExceptThoseWithNegativeNumbers() throws Exception {
+    void parsesAllRequestsRecordedFromOriginalFlomUnlessQuantityIsNegative() throws Exception {
         List<String> unusual = new ArrayList<>();
         for (String text : RecordedMessages.distinct()) {
             byte[] bytes = RecordedMessages.bytes(text);

@@ -45,7 +45,7 @@ class MessageWriterTest {
     }
 
     @Test
-    void prefixesResourceNameWithPlusSignWhenRequestHasOptions() throws MalformedMessageException {
+    void marksRequestThatHasOptionsWithPlusSignBeforeResourceName() throws MalformedMessageException {
         String text = "<\"why\">\n'&";
         assertThat(encode(withOptions("a.b", new OptionAttributes(0, null, null, null))))
                 .endsWith("<resource name=\"K2EuYg==\" wait=\"1\" quantity=\"2\" create=\"1\" lifespan=\"0\""
@@ -60,7 +60,7 @@ class MessageWriterTest {
 
     @ParameterizedTest
     @CsvSource({"+a, ''", "+a, ' quantity=\"2\"'", "a, ' priority=\"9\"'"})
-    void parsesRequestOptionsOnlyWhenResourceNameStartsWithPlusSign(String name, String attributes)
+    void decodesNoOptionsUnlessRequestHasBothPlusPrefixAndOptionAttribute(String name, String attributes)
             throws MalformedMessageException {
         String message = encode(new LockRequest("p", name, 5, true, 0, true, 0, false));
         LockRequest read = (LockRequest) RecordedMessages.read(message.replace("/></msg>", attributes + "/></msg>"));

@@ -53,7 +53,7 @@ class ParserCompatibilityTest {
     }
 
     @Test
-    void testInputsCoverEveryKnownDifferenceFromOriginalFlom() {
+    void everyKnownDifferenceFromOriginalFlomHasATestInput() {
         List<String> names = PROBES.stream().map(ParserCompatibilityTest::name).toList();
         assertThat(names)
                 .hasSize(90)

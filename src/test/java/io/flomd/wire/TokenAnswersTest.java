@@ -11,7 +11,7 @@ class TokenAnswersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 9, 10, 99, 100, 1_795_524_288_445_889L, Long.MAX_VALUE - 1, Long.MAX_VALUE})
-    void cachedEncodingOfGrantProducesSameBytesAsMessageWriter(long token) {
+    void encodesGrantToSameBytesAsMessageWriter(long token) {
         for (LockAnswer answer : new LockAnswer[] {
             new LockAnswer(LockAnswer.FIRST, ID, 0, null, token),
             new LockAnswer(LockAnswer.FIRST, ID, 0, "red", token),

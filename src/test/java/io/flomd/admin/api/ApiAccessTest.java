@@ -64,7 +64,7 @@ class ApiAccessTest {
             GET    | /actuator/metrics/flom.holders    | 404       | 401            | 404    | 403    | 404
             GET    | /                                 | 404       | 404            | 404    | 404    | 404
             """, useHeadersInDisplayName = true)
-    void eachRouteAdmitsOnlyItsRoles(
+    void eachEndpointAllowsOnlyAuthorizedRoles(
             String method, String path, int noneHere, int noneElsewhere, int reader, int client, int operator) {
         ApiServer.lock(api.session("192.0.2.1:1"), "a", LockMode.EX);
         assertThat(List.of(
@@ -85,7 +85,7 @@ class ApiAccessTest {
     void everyRouteHasAnAuthorizationTestCase() throws Exception {
         String table = ApiAccessTest.class
                 .getDeclaredMethod(
-                        "eachRouteAdmitsOnlyItsRoles",
+                        "eachEndpointAllowsOnlyAuthorizedRoles",
                         String.class,
                         String.class,
                         int.class,

@@ -89,7 +89,7 @@ class ApiResponsesTest {
     }
 
     @Test
-    void showsBlockingHolderWhenClientWaitsForPath() {
+    void showsWhichHolderBlocksAWaitingClient() {
         for (int i = 1; i <= 6; i++) {
             ApiServer.lock(api.session("192.0.2." + i + ":1"), "/shop/" + i, LockMode.EX);
         }

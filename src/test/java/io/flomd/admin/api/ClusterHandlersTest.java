@@ -35,7 +35,7 @@ class ClusterHandlersTest {
     }
 
     @Test
-    void recordsClusterChangeAsEventWithOperatorAndReason() {
+    void eventLogShowsWhoChangedClusterAndWhy() {
         ApiServer.Answer answer =
                 api.askAsOperator("PUT", "/api/v1/cluster/members/n2?address=host2:28016&reason=new+disk");
         assertThat(answer.status()).isEqualTo(200);

@@ -114,7 +114,7 @@ class EventStreamsTest {
     }
 
     @Test
-    void streamsThatNobodyReadsDoNotCountTowardsStreamLimit() {
+    void doesNotCountUnreadStreamsTowardsMaximumNumberOfStreams() {
         for (int i = 0; i < 3; i++) {
             open(null, null);
         }

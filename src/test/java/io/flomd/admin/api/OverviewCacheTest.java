@@ -107,7 +107,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void updatesIncrementallyAfterFirstFullScan() {
+    void refreshesOverviewIncrementallyAfterFirstFullScan() {
         for (int i = 0; i < 5; i++) {
             assertThat(overview.get().isComplete()).isTrue();
         }
@@ -127,7 +127,7 @@ class OverviewCacheTest implements Scheduler {
     }
 
     @Test
-    void returnsPartialOverviewWhenFirstScanIsSlow() {
+    void returnsPartialOverviewWhileItIsStillBeingBuilt() {
         size = 1_000;
         stepNanos = 1_000_000;
         Overview<Integer> first = overview.get();

@@ -48,7 +48,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void identicalRevocationsReceiveTheirResultsInOrder() {
+    void deliversFirstResultToFirstCallerWhenTwoRevocationsAreIdentical() {
         CompletableFuture<List<LockEffect>> first = revocations.expect(SESSION, "stuck (alice)");
         CompletableFuture<List<LockEffect>> second = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);
@@ -59,7 +59,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void retriedRevocationReceivesResultAfterFirstAttemptIsAbandoned() {
+    void deliversRevocationResultToRetryInsteadOfAbandonedFirstAttempt() {
         revocations.forget(revocations.expect(SESSION, "stuck (alice)"));
         CompletableFuture<List<LockEffect>> next = revocations.expect(SESSION, "stuck (alice)");
         revokeSession("stuck (alice)", DONE);
@@ -67,7 +67,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void deliversResultWhenRevocationReasonIsVeryLong() {
+    void operatorGetsResultOfRevocationEvenIfGivenReasonIsVeryLong() {
         String reason = "x".repeat(1_000);
         CompletableFuture<List<LockEffect>> ours = revocations.expect(SESSION, reason);
         revokeSession(reason, DONE);

@@ -68,7 +68,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void doesNotPredictOutcomeOfReleaseWhenResourceHasTooManyHolders() {
+    void omitsPredictedReleaseOutcomeFromResponseWhenLockHasTooManyHolders() {
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {
             ApiServer.lock(api.session("192.0.2.1:" + i), "shared", LockMode.PR);
         }
@@ -129,7 +129,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevocationCancelsPartlyGrantedRequest() {
+    void previewShowsThatRevocationCancelsRequestStillWaitingForOtherLocks() {
         ask("a", "resource=/c");
         ask("b", "resource=/a&resource=/b&resource=/c");
         JsonNode holder = get("/resource?name=/a").at("/holders/0");
@@ -143,7 +143,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsReleaseOfAllLocksInRequestOnOlderServer() {
+    void previewShowsThatRevocationReleasesAllLocksOfRequestOnOlderServer() {
         api.close();
         api = new ApiServer(LockTable.LEVEL_3);
         ask("a", "resource=/a&resource=/b");
@@ -152,7 +152,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevokingParentReleasesChildLock() {
+    void revocationPreviewShowsThatChildLockWouldBeReleasedWithItsParent() {
         String key = ask("a", "resource=/prod&reason=maintenance");
         ask("b", "resource=/prod/db&under=" + key);
         ask("c", "resource=/prod");
@@ -170,7 +170,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsThatRevokingParentLockCancelsChildRequest() {
+    void revocationPreviewShowsThatWaitingChildLockRequestWouldBeCancelled() {
         ask("a", "resource=/prod");
         ask("b", "resource=/archive");
         Parent parent = new Parent(Long.parseLong(tokenOf("/prod")), null, false);
@@ -184,7 +184,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void predictsWhetherRevocationDisconnectsHolder() throws InterruptedException {
+    void revocationPreviewShowsWhetherHolderWouldBeDisconnected() throws InterruptedException {
         try (FlomClient client = api.client()) {
             HeldLock plain = client.acquire(LockRequest.of("/plain"));
             assertThat(get("/locks/" + tokenOf("/plain"))

@@ -51,7 +51,7 @@ class ReleasePreviewTest {
 
     @ParameterizedTest
     @EnumSource
-    void previewMatchesRealRevocation(Kind kind) {
+    void previewShowsSameOutcomeAsActuallyReleasingLockByForce(Kind kind) {
         AtomicInteger withGrants = new AtomicInteger();
         Seeds.check(kind == Kind.COMPOUND ? 3 * TRACES : TRACES, kind.traces, trace -> {
             LockTable table = trace.newTable();
@@ -150,7 +150,7 @@ class ReleasePreviewTest {
     }
 
     @Test
-    void unrelatedLocksDoNotCountTowardsPreviewSizeLimit() {
+    void unrelatedLocksDoNotCountTowardsSizeLimitOfReleasePreview() {
         LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
         // Add one holder fewer than MAX_COPIED, because the resource itself also counts towards that limit.
         for (int i = 1; i < ReleasePreview.MAX_COPIED; i++) {

@@ -91,7 +91,7 @@ class ResourceOverviewTest {
 
     @ParameterizedTest
     @EnumSource
-    void incrementalUpdatesMatchFullScan(Kind kind) {
+    void overviewIsTheSameWhetherUpdatedIncrementallyOrRebuilt(Kind kind) {
         Seeds.check(kind == Kind.MANY || kind == Kind.COMPOUND ? TRACES / 50 : TRACES, kind.traces, trace -> {
             Locks locks = new Locks(trace);
             Overview<ResourceRow> known = locks.whole(locks.journal);

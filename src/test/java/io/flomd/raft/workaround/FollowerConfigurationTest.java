@@ -59,7 +59,7 @@ class FollowerConfigurationTest {
     }
 
     @Test
-    void unpatchedRatisLosesConfigurationWhenOldEntryIsResent() throws Exception {
+    void unpatchedRatisLosesRaftMembershipChangeWhenOldLogEntryIsResent() throws Exception {
         resultOf(follower.server.appendEntriesAsync(repetition()));
 
         assertThat(follower.division.getRaftLog().getNextIndex()).isEqualTo(3);

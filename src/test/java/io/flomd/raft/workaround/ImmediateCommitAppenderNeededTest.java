@@ -95,7 +95,7 @@ class ImmediateCommitAppenderNeededTest {
      * between two call ids therefore reveals a busy loop.
      */
     @Test
-    void ratisBusyLoopsWhileFollowerIsUnreachable() throws Exception {
+    void unpatchedRatisSpinsInBusyLoopWhileFollowerIsUnreachable() throws Exception {
         List<Long> callIds = new CopyOnWriteArrayList<>();
         PlainRatis follower = startFollower();
         relay.appends = follower.server::appendEntriesAsync;
@@ -144,7 +144,7 @@ class ImmediateCommitAppenderNeededTest {
     }
 
     @Test
-    void ratisLosesWakeUpSignalSentBeforeThreadStartsWaiting() throws InterruptedException {
+    void ratisLosesWakeUpSignalWhenNoThreadIsWaitingYet() throws InterruptedException {
         AwaitForSignal events = new AwaitForSignal("events");
         events.signal();
         assertThat(events.await(1, TimeUnit.MILLISECONDS))

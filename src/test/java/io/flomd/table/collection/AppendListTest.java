@@ -72,7 +72,7 @@ class AppendListTest {
     }
 
     @Test
-    void keepsOrderWhenLargeBatchInterleavesWithExistingEntries() {
+    void staysSortedWhenManyEntriesAreInsertedBetweenExistingOnes() {
         List<Numbered> odd = new ArrayList<>();
         for (int i = 0; i < 40; i += 2) {
             list.add(new Numbered(i));

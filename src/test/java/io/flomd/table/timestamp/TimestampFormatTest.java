@@ -86,7 +86,7 @@ class TimestampFormatTest {
     /** Nodes of release 0.3 pad with zeros, and all nodes of a cluster must issue the same value. */
     @ParameterizedTest
     @CsvSource({"2, '001771059845.0'", "3, '  1771059845.0'"})
-    void keepsOldZeroPaddingUntilClusterIsUpgraded(int level, String expected) {
+    void keepsPaddingTimestampsWithZerosUntilClusterIsUpgraded(int level, String expected) {
         LockTable table = new LockTable(level, LockLimits.INITIAL, ROME, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("_t_%12s#f[1]"), LockMode.EX, 1, false, true, 0);

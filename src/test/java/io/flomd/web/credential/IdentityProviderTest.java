@@ -46,7 +46,7 @@ class IdentityProviderTest {
     @CsvSource(
             value = {"-, somebody without a name", "nobody, nobody"},
             nullValues = "-")
-    void neverTreatsValidTokenAsAnonymous(String subject, String name) throws Exception {
+    void authenticatesCallerWithValidTokenEvenIfSubjectIsMissing(String subject, String name) throws Exception {
         Caller caller = ask(subject, "flomd.reader", 60);
         assertThat(caller).isNotNull();
         assertThat(caller.name()).isEqualTo(name);

@@ -70,7 +70,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void renewingTokenRecreatesDeletedTokenFile() throws IOException {
+    void recreatesDeletedTokenFileWhenTokenIsRenewed() throws IOException {
         LocalOperatorToken token = new LocalOperatorToken(List.of(directory.resolve("new")));
         token.renew();
         assertThat(names(directory)).isEmpty();
@@ -82,7 +82,7 @@ class LocalOperatorTokenTest {
     }
 
     @Test
-    void replacesSymbolicLinkInsteadOfFollowingIt() throws IOException {
+    void doesNotFollowSymbolicLinkWhenWritingTokenFile() throws IOException {
         Path precious = Files.writeString(directory.resolve("precious"), "text");
         Path folder = Files.createDirectory(directory.resolve("folder"));
         Files.createSymbolicLink(folder.resolve("token-1"), precious);

@@ -56,7 +56,7 @@ class TokenGuessLimiterTest {
     }
 
     @Test
-    void concurrentGuessesGetLongerDelays() {
+    void increasesDelayWhenManyTokenGuessesArriveAtOnce() {
         guesses.recordFailure(one, "a");
         guesses.recordFailure(one, "b");
         for (int i = 1; i <= TokenGuessLimiter.MAX_PER_PAUSE; i++) {

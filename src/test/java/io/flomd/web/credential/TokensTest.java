@@ -41,7 +41,7 @@ class TokensTest {
     }
 
     @Test
-    void tokenConfiguredForClientAndReaderRolesGrantsBoth() {
+    void tokenHasBothRolesWhenConfiguredAsClientTokenAndAsReaderToken() {
         Tokens tokens = new Tokens(Stream.of(Role.CLIENT, Role.READER)
                 .map(role -> Tokens.Source.ofText(role, FIRST))
                 .toList());
@@ -49,7 +49,7 @@ class TokensTest {
     }
 
     @Test
-    void readerAndClientRolesDoNotIncludeEachOther() {
+    void givesReaderNoClientPermissionsAndClientNoReaderPermissions() {
         assertThat(allowed(Role.READER)).containsExactly(Role.NONE, Role.READER);
         assertThat(allowed(Role.CLIENT)).containsExactly(Role.NONE, Role.CLIENT);
         assertThat(allowed(Role.OPERATOR)).containsExactly(Role.values());
@@ -114,7 +114,7 @@ class TokensTest {
     }
 
     @Test
-    void keepsQuotesAroundTokenAndLogsWarning(CapturedOutput output) throws Exception {
+    void treatsSurroundingQuotesAsPartOfConfiguredTokenAndLogsWarning(CapturedOutput output) throws Exception {
         String quoted = '"' + FIRST + '"';
         Path file = Files.writeString(directory.resolve("token"), quoted);
         assertThat(new Tokens(List.of(Tokens.Source.ofFile(Role.READER, file)))
