@@ -52,14 +52,14 @@ flom:
   locking:
     # Maximum number of resources. Allowed: auto, or 1 to 2147483647
     max-resources: auto
-    # Maximum number of resources created by one source; 0 means no limit. Allowed: 0 to 2147483647
+    # Maximum number of resources that clients from one source can create; 0 means no limit. Allowed: 0 to 2147483647
     max-resources-per-source: 0
     # Maximum number of requests in one resource's queue. Allowed: auto, or 0 to 2147483647
     max-waiters-per-resource: auto
     # Maximum number of locks that one session holds or waits for. Allowed: auto, or 1 to 2147483647
     max-locks-per-session: auto
-    # Number of times that later requests are allowed to overtake a waiting request. Use 0 for strict FIFO order, or -1
-    # for no limit. Allowed: -1 to 2147483647
+    # Maximum number of times that newer requests can overtake a waiting request. Use 0 for strict FIFO order, or -1 for
+    # no limit. Allowed: -1 to 2147483647
     max-overtakes: 16
     # Maximum number of past values that a timestamp resource stores in order to prevent duplicates.
     # Allowed: auto, or 1 to 2147483647
@@ -72,7 +72,7 @@ flom:
     max-leases: auto
     # Maximum number of leases opened by one source; 0 means no limit. Allowed: auto, or 0 to 2147483647
     max-leases-per-source: auto
-    # How deadlocks are handled: "end" refuses the newest request, "report" only logs and counts the deadlock, and
+    # How deadlocks are handled: "end" refuses the newest request, "report" just logs and counts the deadlock, and
     # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
     # Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
@@ -130,7 +130,7 @@ flom:
     # Address on which this node accepts connections from other nodes. By default, the node listens on its own address
     # from the member list. Allowed: empty, a host name or an IP address
     listen-address: ""
-    # Shared secret of at least 16 characters that authenticates the nodes. A secret or an SSL bundle is required unless
+    # Shared secret that authenticates the nodes (at least 16 characters). A secret or an SSL bundle is required unless
     # all nodes use loopback addresses. Allowed: empty (none), or at least 16 characters
     secret: ""
     # Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
@@ -164,21 +164,20 @@ flom:
     max-connections: auto
     # Maximum number of open connections from one source; 0 means no limit. Allowed: 0 to 1000000
     max-connections-per-source: 0
-    # Maximum number of connections from one source that have not yet sent a complete message; 0 means no limit.
-    # Allowed: 0 to 1000000
+    # Per-source limit on connections that have not yet sent a complete message; 0 means no limit. Allowed: 0 to 1000000
     max-handshakes-per-source: 0
     # Maximum number of messages per second from one source; 0 means no limit. Further messages are delayed. Taking a
     # lock counts as one message, and releasing it counts as another. Allowed: 0 to 1000000
     max-requests-per-source-per-second: 0
-    # How long a new connection has to send its first complete message. Allowed: 10ms to 1h
+    # How long the server waits for a new connection's first complete message. Allowed: 10ms to 1h
     first-message-timeout: 10s
     # Maximum size of one client's unread responses, in bytes. A client that exceeds this limit is disconnected.
     # Allowed: 1024 to 1073741824
     max-pending-answer-bytes: 65536
-    # The server stops reading from a connection while this many requests on it are unanswered. Allowed: 1 to 1000000
+    # The server pauses reading from a connection when this many of its requests are unanswered. Allowed: 1 to 1000000
     max-unanswered-requests: 64
     # Maximum total size of all clients' unread responses, in bytes. When this limit is exceeded, the server disconnects
-    # clients that use more than their fair share. Allowed: auto, or 1024 to 1099511627776
+    # clients that use more than an equal share of it. Allowed: auto, or 1024 to 1099511627776
     max-pending-answer-bytes-total: auto
     # File permissions of the Unix domain socket. Allowed: permissions for owner, group and others, such as rwxrwx---
     socket-permissions: rwx------
@@ -186,13 +185,13 @@ flom:
     # always accepted. Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
     shutdown-from: 127.0.0.0/8,::1
     # How long the server waits for lock holders to finish during a shutdown. If the value is 0, a signal stops the
-    # server immediately, whereas a shutdown message or an HTTP drain request makes it wait indefinitely for holders.
-    # Allowed: 0s to 24h
+    # server immediately, but after a shutdown message or an HTTP drain request, the server waits indefinitely for
+    # holders. Allowed: 0s to 24h
     drain-timeout: 0ms
     # Number of threads that serve connections; auto means half the number of processors. Allowed: auto, or 1 to 1024
     event-loops: auto
     # Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most containers block
-    # io_uring, and the server then fails to start. Allowed: epoll or io_uring
+    # io_uring, which prevents the server from starting. Allowed: epoll or io_uring
     transport: epoll
     # Number that this node includes in every session ID. Allowed: 0 to 65535
     node-id: 0
@@ -206,7 +205,7 @@ flom:
     advertised-address: ""
     # Maximum number of datagrams read per second. The kernel buffers or drops the rest. Allowed: 1 to 1000000
     max-datagrams-per-second: 5000
-    # Maximum number of replies per second, in total. Allowed: 1 to 1000000
+    # Maximum number of replies per second to all addresses combined. Allowed: 1 to 1000000
     max-replies-per-second: 1000
     # Maximum number of replies per second to one address. Allowed: 1 to 1000000
     max-replies-per-source-per-second: 100
@@ -226,13 +225,13 @@ flom:
     allowed-hosts: ""
     # Maximum number of lock listings served concurrently. Further requests get status 503. Allowed: 1 to 1000
     max-listings: 8
-    # Maximum number of HTTP connections. At the limit, a new connection replaces the one that has been idle longest.
+    # Maximum number of HTTP connections. At this limit, each new connection evicts the one that has been idle longest.
     # Allowed: 1 to 100000
     max-http-connections: 256
-    # Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be shorter.
+    # Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be shorter than this.
     # Allowed: 10ms to 1h
     idle-timeout: 75s
-    # How long the server waits for running HTTP requests at the end of a shutdown. Allowed: 0s to 1h
+    # How long active HTTP requests have to finish at the end of a shutdown. Allowed: 0s to 1h
     stop-timeout: 1s
 
   # Limits on leases, which hold locks independently of a connection. See leases.md.
@@ -264,19 +263,19 @@ flom:
     # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
     # Directory in which the server stores a generated operator token at startup. The flom command finds the token only
-    # if this is set to auto. With auto, the server uses /run/flomd if it exists. Otherwise, the server uses flomd-USER
-    # in the temporary directory. Allowed: auto, empty (no local token), or the path of a directory
+    # if the value is auto. The server then uses /run/flomd if it exists. Otherwise, the server uses flomd-USER in the
+    # temporary directory. Allowed: auto, empty (no local token), or the path of a directory
     token-directory: auto
     # Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false if a local proxy
     # forwards remote requests. Allowed: true or false
     trust-loopback: true
     # Number of distinct wrong tokens that one address is allowed to try per minute. Further attempts are delayed, and
-    # those with a wrong token get status 429. Allowed: 1 to 1000000
+    # fail with status 429 if the token is wrong. Allowed: 1 to 1000000
     max-wrong-tokens: 10
     # Maximum number of open event streams. Further requests get status 503. Allowed: 1 to 1000
     max-event-streams: 16
-    # Number of events that the server retains so that interrupted event streams can resume. The same limit applies to
-    # resource histories and to timelines. Allowed: 1000 to 10000000
+    # Number of events that the server retains so that interrupted event streams can resume. The same limit also applies
+    # to resource histories and timelines. Allowed: 1000 to 10000000
     max-kept-events: 10000
     # Label that the console shows for this environment, such as Production.
     # Allowed: empty (none), or at most 40 characters

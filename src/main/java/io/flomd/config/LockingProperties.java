@@ -15,8 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxResourcesPerSource Maximum number of resources that clients from one source can create; 0 means no limit.
  * @param maxWaitersPerResource Maximum number of requests in one resource's queue.
  * @param maxLocksPerSession Maximum number of locks that one session holds or waits for.
- * @param maxOvertakes Maximum number of times that newer requests can overtake a waiting request. Use 0 for strict
- *     FIFO order, or -1 for no limit.
+ * @param maxOvertakes Maximum number of times that newer requests can overtake a waiting request. Use 0 for strict FIFO
+ *     order, or -1 for no limit.
  * @param maxTimestampElements Maximum number of past values that a timestamp resource stores in order to prevent
  *     duplicates.
  * @param maxTableBytes Maximum heap memory used by all resources, holders and waiters, in bytes.

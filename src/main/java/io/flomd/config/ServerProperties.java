@@ -15,8 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxMessageBytes Maximum size of a client message, in bytes.
  * @param maxConnections Maximum number of open connections. Further connections are closed immediately.
  * @param maxConnectionsPerSource Maximum number of open connections from one source; 0 means no limit.
- * @param maxHandshakesPerSource Per-source limit on connections that have not yet sent a complete
- *     message; 0 means no limit.
+ * @param maxHandshakesPerSource Per-source limit on connections that have not yet sent a complete message; 0 means no
+ *     limit.
  * @param maxRequestsPerSourcePerSecond Maximum number of messages per second from one source; 0 means no limit. Further
  *     messages are delayed. Taking a lock counts as one message, and releasing it counts as another.
  * @param firstMessageTimeout How long the server waits for a new connection's first complete message.

@@ -108,7 +108,8 @@ public final class ApiProblem extends RuntimeException {
 
     /** Explains how programs and console users provide a token with the given role. */
     public static String tokenHint(String role) {
-        return "send the " + role + " token (flom.admin." + role + "-token or its file) as 'Authorization: Bearer TOKEN',"
+        return "send the " + role + " token (flom.admin." + role
+                + "-token or its file) as 'Authorization: Bearer TOKEN',"
                 + " or, to use the console, run flom --console on the server's host or in its container";
     }
 

@@ -57,7 +57,9 @@ public final class ApiRequest {
             if (max == 0) {
                 boolean isOfBody = location == Location.QUERY && route.maxValues(Location.BODY, name) > 0;
                 throw ApiProblem.parameter(
-                        name, value, isOfBody ? "this parameter in the body, not in the URL" : route.allowedParameters(location));
+                        name,
+                        value,
+                        isOfBody ? "this parameter in the body, not in the URL" : route.allowedParameters(location));
             } else if (values.size() > max) {
                 throw ApiProblem.parameter(name, value, max == 1 ? "one value" : "at most " + max + " values");
             }

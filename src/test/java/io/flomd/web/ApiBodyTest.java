@@ -172,7 +172,9 @@ class ApiBodyTest {
     @Test
     void rejectsQueryParameterThatBelongsInRequestBody() throws IOException, InterruptedException {
         assertProblem(
-                server.ask("PUT", "/things?name=a", new byte[0], KEY, "k"), "name", "this parameter in the body, not in the URL");
+                server.ask("PUT", "/things?name=a", new byte[0], KEY, "k"),
+                "name",
+                "this parameter in the body, not in the URL");
         assertProblem(server.ask("PUT", "/things?x=a", new byte[0], KEY, "k"), "x", "no parameters");
     }
 }
