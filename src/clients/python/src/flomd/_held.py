@@ -82,7 +82,9 @@ class HeldLock:
                 raise self._lost_error("lease-over", str(error), error.detail) from None
             except FlomdError as error:
                 if give_up.passed() or not isinstance(error, UnavailableError):
-                    log.warning("the lock %s could not be released, and will expire with its lease: %s", self._label, error)
+                    log.warning(
+                        "the lock %s could not be released, and will expire with its lease: %s", self._label, error
+                    )
                     return
                 time.sleep(next(backoff))
         if "lost" in answer:
