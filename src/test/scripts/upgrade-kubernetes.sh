@@ -148,7 +148,7 @@ majority() {
     install helm/flomd "$tag" --set cluster.enabled=true
     flom flomd-0 -r /kept --take=4h
     break_pod flomd-0
-    { upgrade --set podAnnotations.round=a 2>&1 || true; } | grep 'would stop flomd-2, which the majority'
+    { upgrade --set podAnnotations.round=a 2>&1 || true; } | grep 'would stop flomd-2 and leave'
     upgrade --set networkPolicy.enabled=true
     passed 'with an unready pod a rollout is refused, and another change is not'
     upgrade --set podAnnotations.round=a --set updateStrategy.type=OnDelete

@@ -81,7 +81,7 @@ class HelmTestPodIT {
             other.getBean(FlomServer.class).stop();
             Run run = run(context, Map.of("HEALTH_PORT", httpPort(other)));
             assertThat(run.status).isEqualTo(1);
-            assertThat(run.output).contains("FAILED: readiness has status 503");
+            assertThat(run.output).contains("FAILED: readiness returned status 503");
         }
     }
 

@@ -12,7 +12,7 @@ public class Production {
             System.out.println("refused false");
         } catch (BeanCreationException e) {
             System.out.println(
-                    "refused " + e.getMostSpecificCause().getMessage().contains("no test runs"));
+                    "refused " + e.getMostSpecificCause().getMessage().contains("no test is running"));
         }
     }
 }
