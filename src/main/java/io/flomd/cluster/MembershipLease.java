@@ -25,6 +25,9 @@ import java.util.Deque;
  * <p>Changes require the engine's lock. Any thread may read.
  */
 final class MembershipLease {
+    /** The reason that is reported when the node stops serving clients because this lease has expired. */
+    static final String EXPIRY_REASON = "this node's heartbeats did not reach the other nodes in time";
+
     /**
      * The lease time is divided into this many equal parts. The node stops serving clients when the last part begins,
      * which leaves that part as a safety margin.

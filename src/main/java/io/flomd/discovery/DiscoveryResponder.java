@@ -117,7 +117,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
             throw e;
         }
         socket = opened;
-        log.info("Discovery is listening on UDP port {}, multicast group {}", status.port(), settings.group());
+        log.info("discovery is listening on UDP port {}, multicast group {}", status.port(), settings.group());
     }
 
     private InetAddress groupAddress() {
@@ -138,7 +138,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
         try {
             updateInterfaces(group, membership, port);
         } catch (RuntimeException e) {
-            log.error("The interfaces of this host could not be checked", e);
+            log.error("the interfaces of this host could not be checked", e);
         } catch (Error e) {
             onFatalError.accept(e);
         }
@@ -150,7 +150,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
         try {
             host = HostInterfaces.scan(group instanceof Inet6Address, only.isEmpty() ? null : only);
         } catch (SocketException e) {
-            log.warn("Cannot list the interfaces of this host: {}", DiscoverySocket.textOf(e));
+            log.warn("cannot list the interfaces of this host: {}", DiscoverySocket.textOf(e));
             return;
         }
         membership.follow(host.joinable(), host.existing());

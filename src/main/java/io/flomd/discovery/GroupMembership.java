@@ -73,12 +73,12 @@ final class GroupMembership {
         if (cause == null) {
             joined.put(wanted.getIndex(), wanted);
             refused.remove(wanted.getIndex());
-            log.info("Joined multicast group {} on {}", group.getHostString(), wanted.getName());
+            log.info("joined multicast group {} on {}", group.getHostString(), wanted.getName());
             return;
         }
         lastRefusal = wanted.getName() + ": " + DiscoverySocket.textOf(cause);
         if (refused.add(wanted.getIndex())) {
-            log.warn("Cannot join multicast group {} on {}", group.getHostString(), lastRefusal);
+            log.warn("cannot join multicast group {} on {}", group.getHostString(), lastRefusal);
         }
     }
 

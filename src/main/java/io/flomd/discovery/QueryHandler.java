@@ -107,7 +107,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
         ctx.write(new DatagramPacket(Unpooled.wrappedBuffer(message), ownAddress))
                 .addListener(sent -> {
                     if (!sent.isSuccess()) {
-                        log.debug("The discovery socket cannot send to {}", ownAddress, sent.cause());
+                        log.debug("the discovery socket cannot send to {}", ownAddress, sent.cause());
                     }
                 });
     }
@@ -204,11 +204,11 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException) {
-            log.debug("Discovery socket: {}", DiscoverySocket.textOf(cause), cause);
+            log.debug("discovery socket: {}", DiscoverySocket.textOf(cause), cause);
         } else if (cause instanceof Error) {
             onFatalError.accept(cause);
         } else {
-            log.error("Failed to handle a discovery query", cause);
+            log.error("failed to handle a discovery query", cause);
             listener.datagram(Outcome.FAILED);
         }
     }

@@ -2,6 +2,7 @@ package io.flomd.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.testing.ProcessTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -53,8 +54,7 @@ final class HelmCommand {
                         .isTrue();
                 return new Run(process.exitValue(), Files.readString(output));
             } finally {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
+                ProcessTrees.kill(process);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.flomd.server.FlomServer;
 import io.flomd.server.TestClient;
+import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -123,8 +124,7 @@ class HelmTestPodIT {
             assertThat(process.waitFor(3, TimeUnit.MINUTES)).isTrue();
             return new Run(process.exitValue(), Files.readString(output));
         } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            ProcessTrees.kill(process);
         }
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HelmUpgradeIT {
     /** The last commit whose chart runs a standalone server as a Deployment. */
     private static final String EARLIER = "3db6ca8";
-    /** The commit of the first release that supports clusters. Nodes of that release do not have feature levels. */
+    /** The commit of the first release that supports clusters. Nodes of that release do not have table levels. */
     private static final String FIRST = "b0aaaf1";
 
     private static final String OPTIONS = " --disable-openapi-validation ";

@@ -1,6 +1,7 @@
 package io.flomd.cli;
 
 import io.flomd.testing.DefaultSignals;
+import io.flomd.testing.ProcessTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +72,6 @@ final class FlomProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        ProcessTrees.kill(process);
     }
 }

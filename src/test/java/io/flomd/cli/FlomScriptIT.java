@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.server.TestServer;
 import io.flomd.table.LockLimits;
 import io.flomd.table.TableLimit;
+import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -275,8 +276,7 @@ class FlomScriptIT extends FlomScriptFixture {
             assertThat(run.exitStatus()).isEqualTo(6);
             assertThat(run.out()).isEqualTo("grandchild\nchild\n");
         } finally {
-            flom.descendants().forEach(ProcessHandle::destroyForcibly);
-            flom.destroyForcibly();
+            ProcessTrees.kill(flom);
         }
     }
 
@@ -317,8 +317,7 @@ class FlomScriptIT extends FlomScriptFixture {
             assertThat(script.await(flom).exitStatus()).isEqualTo(cause.equals("signal") ? 6 : 99);
             assertThat(Files.readAllLines(dir.resolve("order"))).containsExactly("tool", "wrapper", "helper");
         } finally {
-            flom.descendants().forEach(ProcessHandle::destroyForcibly);
-            flom.destroyForcibly();
+            ProcessTrees.kill(flom);
         }
     }
 
@@ -341,8 +340,7 @@ class FlomScriptIT extends FlomScriptFixture {
             send("USR1", flom.pid());
             assertThat(script.await(flom).exitStatus()).isEqualTo(status);
         } finally {
-            flom.descendants().forEach(ProcessHandle::destroyForcibly);
-            flom.destroyForcibly();
+            ProcessTrees.kill(flom);
         }
     }
 
@@ -382,8 +380,7 @@ class FlomScriptIT extends FlomScriptFixture {
             Files.createFile(dir.resolve("go"));
             assertThat(script.await(flom)).isEqualTo(new CommandRun(143, "", ""));
         } finally {
-            flom.descendants().forEach(ProcessHandle::destroyForcibly);
-            flom.destroyForcibly();
+            ProcessTrees.kill(flom);
         }
     }
 
@@ -440,8 +437,7 @@ class FlomScriptIT extends FlomScriptFixture {
             Files.createFile(dir.resolve("go"));
             assertThat(script.await(timeout).out()).isEqualTo("TERM\n");
         } finally {
-            timeout.descendants().forEach(ProcessHandle::destroyForcibly);
-            timeout.destroyForcibly();
+            ProcessTrees.kill(timeout);
         }
     }
 

@@ -3,6 +3,7 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,8 +76,7 @@ class HostResourceLimitsIT extends FlomScriptFixture {
         try {
             assertThat(script.await(flom).exitStatus()).isEqualTo(status);
         } finally {
-            flom.descendants().forEach(ProcessHandle::destroyForcibly);
-            flom.destroyForcibly();
+            ProcessTrees.kill(flom);
         }
     }
 

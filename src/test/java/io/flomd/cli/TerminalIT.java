@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.server.TestServer;
+import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,8 +42,7 @@ class TerminalIT {
     @AfterEach
     void stop() {
         if (terminal != null) {
-            terminal.descendants().forEach(ProcessHandle::destroyForcibly);
-            terminal.destroyForcibly();
+            ProcessTrees.kill(terminal);
         }
         if (server != null) {
             server.close();

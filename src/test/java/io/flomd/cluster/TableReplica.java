@@ -34,7 +34,7 @@ public final class TableReplica {
         return table.locks().nowMicros();
     }
 
-    /** Returns the feature level of the lock table; see {@link LockTable#NEWEST_LEVEL}. */
+    /** Returns the level of the lock table; see {@link LockTable#NEWEST_LEVEL}. */
     public int level() {
         return table.locks().level();
     }

@@ -80,7 +80,7 @@ class StartTest {
                     .endsWith("[TLS]/TlsCheckPeerId=0\n");
             awaitLog(context);
             assertThat(output.getOut().lines().filter(line -> line.contains(" INFO ") || line.contains(" WARN ")))
-                    .filteredOn(line -> !line.contains("Joined multicast group"))
+                    .filteredOn(line -> !line.contains("joined multicast group"))
                     .hasSize(7)
                     .allMatch(line -> line.length() < 250)
                     .anyMatch(line -> line.contains("limits are sized for a heap of "))

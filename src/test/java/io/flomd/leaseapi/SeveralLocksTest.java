@@ -274,7 +274,7 @@ class SeveralLocksTest {
     }
 
     @Test
-    void requestKeepsWaitingWhenLockTableFeatureLevelIsRaised() {
+    void requestKeepsWaitingWhenTableLevelIsRaised() {
         try (ApiServer upgraded = new ApiServer(LockTable.LEVEL_3)) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             upgraded.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/b");

@@ -195,7 +195,7 @@ class DiscoveryNetworkIT {
             one.plug(lan, "pod" + i, "10.78." + i + ".1/24");
         }
         FlomdServer server = start(one, "flom.daemon.unicast-address=0.0.0.0");
-        server.awaitLog("Cannot join multicast group " + GROUP + " on pod25", Duration.ofMinutes(1));
+        server.awaitLog("cannot join multicast group " + GROUP + " on pod25", Duration.ofMinutes(1));
         FoundServer found = FoundServer.search(two, GROUP, PORT);
         assertThat(found.host()).isEqualTo("10.77.0.1");
         found.lockFrom(two);

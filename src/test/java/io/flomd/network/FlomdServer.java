@@ -38,7 +38,7 @@ final class FlomdServer implements AutoCloseable {
             process.await(
                     "that it answers discovery",
                     START_LIMIT,
-                    line -> line.contains("Discovery is listening on UDP" + " port"));
+                    line -> line.contains("discovery is listening on UDP port"));
         }
         await("flomd listens on " + port).atMost(START_LIMIT).until(() -> {
             assertThat(process.text()).doesNotContain("APPLICATION FAILED");

@@ -3,6 +3,7 @@ package io.flomd.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.network.Jvm;
+import io.flomd.testing.ProcessTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,8 +74,7 @@ final class MavenBuild {
 
     /** Kills the build if it is still running. */
     void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        ProcessTrees.kill(process);
     }
 
     /** Copies the files that are needed to build flomd, without the .git folder. */

@@ -41,7 +41,7 @@ class QuiescenceTest implements LogWitness {
     }
 
     @Test
-    void idleClusterKeepsWritingHeartbeatsAtOlderFeatureLevel() {
+    void idleClusterKeepsWritingHeartbeatsAtOlderTableLevel() {
         start(3);
         long before = entries;
         assertThat(nodes).noneMatch(ClusterNode::isQuiescent);

@@ -31,7 +31,7 @@ class CompoundPropertiesTest {
     }
 
     @Test
-    void keepsTableConsistentWhenFeatureLevelIsRaisedDuringRandomWorkload() {
+    void keepsTableConsistentWhenTableLevelIsRaisedDuringRandomWorkload() {
         Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
             List<LockCommand> steps = new ArrayList<>(trace.steps());
             steps.add(steps.size() / 2, new LockCommand.RaiseLevel(LockTable.LEVEL_4, 0));

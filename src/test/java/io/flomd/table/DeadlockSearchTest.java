@@ -250,7 +250,7 @@ class DeadlockSearchTest {
     }
 
     @Test
-    void doesNotDetectDeadlocksAtFirstFeatureLevel() {
+    void doesNotDetectDeadlocksAtFirstTableLevel() {
         table = new LockTable(LockTable.FIRST_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
         ask("outer", "a", "x", LockMode.EX);
         ask("inner", "a:1", "x", LockMode.EX);

@@ -169,7 +169,7 @@ class LeasesTest {
      * numbers that are skipped from then on.
      */
     @Test
-    void remembersRequestNumbersSkippedByClientOnlyAtNewerFeatureLevel() {
+    void remembersRequestNumbersSkippedByClientOnlyAtNewerTableLevel() {
         LockTable risen = new LockTable(2, table.state.limits, TableZone.UTC, 1);
         risen.apply(new LeaseCommand.Open(ANNA, 0, CLIENT, 30 * SECOND));
         for (int number = 10; number < 10 + EndedRequests.REMEMBERED + 1; number++) {
