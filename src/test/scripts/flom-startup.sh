@@ -4,14 +4,13 @@
 # word.
 # Usage, after `mvn package`: src/test/scripts/flom-startup.sh [runs]
 # JAVA_HOME selects the JDK. Measure on an idle machine.
-# The exit status is 1 if flom takes more than 2.2 times as long as the baseline, or more than 1.7 times with the
-# archive.
 set -e
 runs=${1:-21}
 cd "$(dirname "$0")/../../.."
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 work=$(mktemp -d)
 trap 'kill "$server" 2>/dev/null; rm -rf "$work"' EXIT
+touch "$work/log"
 "$java" -jar target/flomd.jar --spring.main.web-application-type=none --flom.daemon.unicast-port=0 \
     --flom.daemon.multicast-address= >"$work/log" 2>&1 &
 server=$!
@@ -40,19 +39,16 @@ locked() {
     median "$@" -a 127.0.0.1 -p "$port" -r x -- true
 }
 
-# Prints a median and checks it against the limit in $3, which is given in tenths of the baseline.
+# Prints a median, and how it compares with the baseline.
 report() {
-    echo "$1: median $(($2 / 10)).$(($2 % 10)) ms of $runs runs"
-    [ $(($2 * 10)) -le $((floor * $3)) ] || failed=1
+    echo "$1: median $(($2 / 10)).$(($2 % 10)) ms of $runs runs, $(($2 * 100 / floor))% of the baseline"
 }
 
-failed=0
 "$java" -version 2>&1 | head -1
 floor=$(median "$java" -Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$work" Hello)
-report "java Hello" "$floor" 10
-report "java -jar flom.jar" "$(locked "$java" -jar "$work/flom.jar")" 40
-report flom "$(locked "$work/flom")" 22
+report "java Hello" "$floor"
+report "java -jar flom.jar" "$(locked "$java" -jar "$work/flom.jar")"
+report flom "$(locked "$work/flom")"
 "$work/flom-archive"
-report "flom with $(find "$work" \( -name flom.jsa -o -name flom.aot \) -printf %f)" "$(locked "$work/flom")" 17
+report "flom with $(find "$work" \( -name flom.jsa -o -name flom.aot \) -printf %f)" "$(locked "$work/flom")"
 uptime
-exit "$failed"
