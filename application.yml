@@ -4,7 +4,7 @@
 # In the limits below, a "source" is one IPv4 address or one IPv6 /64 network.
 
 flom:
-  # Path of an optional configuration file in FLoM's flom.conf format. It overrides only the built-in defaults.
+  # Path of an optional configuration file in FLoM's flom.conf format. The file overrides only the built-in defaults.
   # Allowed: empty (none), or the path of a file
   config-file: ""
 
@@ -38,7 +38,7 @@ flom:
     discovery-timeout: 500
     # IP time to live of a client's discovery queries. Allowed: 1 to 255
     discovery-ttl: 1
-    # Seconds that a connection can be idle before the first keepalive probe. Allowed: 1 to 32767
+    # Idle time, in seconds, before the first keepalive probe. Allowed: 1 to 32767
     tcp-keepalive-time: 60
     # Seconds between keepalive probes. Allowed: 1 to 32767
     tcp-keepalive-intvl: 10
@@ -52,11 +52,11 @@ flom:
   locking:
     # Maximum number of resources. Allowed: auto, or 1 to 2147483647
     max-resources: auto
-    # Maximum number of resources that clients from one source can create; 0 means no limit. Allowed: 0 to 2147483647
+    # Maximum number of resources that can be created from one source; 0 means no limit. Allowed: 0 to 2147483647
     max-resources-per-source: 0
     # Maximum number of requests in one resource's queue. Allowed: auto, or 0 to 2147483647
     max-waiters-per-resource: auto
-    # Maximum number of locks that one session holds or waits for. Allowed: auto, or 1 to 2147483647
+    # Maximum number of locks that one session can hold or wait for. Allowed: auto, or 1 to 2147483647
     max-locks-per-session: auto
     # Maximum number of times that newer requests can overtake a waiting request. Use 0 for strict FIFO order, or -1 for
     # no limit. Allowed: -1 to 2147483647
@@ -64,7 +64,8 @@ flom:
     # Maximum number of past values that a timestamp resource stores in order to prevent duplicates.
     # Allowed: auto, or 1 to 2147483647
     max-timestamp-elements: auto
-    # Maximum heap memory used by all resources, holders and waiters, in bytes. Allowed: auto, or 1024 to 1099511627776
+    # Limit on the heap memory used by all resources, holders and waiters, in bytes.
+    # Allowed: auto, or 1024 to 1099511627776
     max-table-bytes: auto
     # Maximum number of levels in a hierarchical name. Deeper names are refused with return code -14. Allowed: 1 to 1000
     max-path-levels: 64
@@ -76,7 +77,7 @@ flom:
     # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
     # Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
-    # cluster keeps the zone stored in its lock table.
+    # cluster continues to use the zone stored in its lock table.
     # Allowed: empty (the server's time zone), or a time zone such as Europe/Rome, UTC or +01:00
     time-zone: ""
 
@@ -130,8 +131,8 @@ flom:
     # Address on which this node accepts connections from other nodes. By default, the node listens on its own address
     # from the member list. Allowed: empty, a host name or an IP address
     listen-address: ""
-    # Shared secret that authenticates the nodes (at least 16 characters). A secret or an SSL bundle is required unless
-    # all nodes use loopback addresses. Allowed: empty (none), or at least 16 characters
+    # Shared secret of at least 16 characters, which authenticates the nodes. Either this secret or an SSL bundle is
+    # required unless all nodes use loopback addresses. Allowed: empty (none), or at least 16 characters
     secret: ""
     # Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
     # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
@@ -150,7 +151,7 @@ flom:
     # To be able to roll back, set this to the current level before you upgrade. Allowed: auto, or 2 to 1000000
     max-level: auto
     # Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs
-    # from the table on the majority of nodes. Allowed: 0s to 7d
+    # from that of the majority. Allowed: 0s to 7d
     check-interval: 10m
     # When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older entries. The
     # value is capped at 1/16 of the heap. Allowed: 65536 to 1073741824
@@ -174,10 +175,11 @@ flom:
     # Maximum size of one client's unread responses, in bytes. A client that exceeds this limit is disconnected.
     # Allowed: 1024 to 1073741824
     max-pending-answer-bytes: 65536
-    # The server pauses reading from a connection when this many of its requests are unanswered. Allowed: 1 to 1000000
+    # The server pauses reading from a connection that has this many unanswered requests. Allowed: 1 to 1000000
     max-unanswered-requests: 64
     # Maximum total size of all clients' unread responses, in bytes. When this limit is exceeded, the server disconnects
-    # clients that use more than an equal share of it. Allowed: auto, or 1024 to 1099511627776
+    # clients that use more than their fair share (this limit divided by max-connections).
+    # Allowed: auto, or 1024 to 1099511627776
     max-pending-answer-bytes-total: auto
     # File permissions of the Unix domain socket. Allowed: permissions for owner, group and others, such as rwxrwx---
     socket-permissions: rwx------
@@ -191,7 +193,7 @@ flom:
     # Number of threads that serve connections; auto means half the number of processors. Allowed: auto, or 1 to 1024
     event-loops: auto
     # Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most containers block
-    # io_uring, which prevents the server from starting. Allowed: epoll or io_uring
+    # io_uring, and the server then fails to start. Allowed: epoll or io_uring
     transport: epoll
     # Number that this node includes in every session ID. Allowed: 0 to 65535
     node-id: 0
@@ -231,14 +233,14 @@ flom:
     # Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be shorter than this.
     # Allowed: 10ms to 1h
     idle-timeout: 75s
-    # How long active HTTP requests have to finish at the end of a shutdown. Allowed: 0s to 1h
+    # Time allowed for active HTTP requests to finish at the end of a shutdown. Allowed: 0s to 1h
     stop-timeout: 1s
 
   # Limits on leases, which hold locks independently of a connection. See leases.md.
   lease:
-    # Shortest time to live that a client can request for a lease. Allowed: 100ms to 24h
+    # Shortest lease TTL that a client can request. Allowed: 100ms to 24h
     min-ttl: 1s
-    # Longest time to live that a client can request for a lease. Allowed: 100ms to 365d
+    # Longest lease TTL that a client can request. Allowed: 100ms to 365d
     max-ttl: 24h
     # Longest wait time, hold time or keep time that a request can specify. Allowed: 1s to 365d
     max-hold: 7d
@@ -263,8 +265,8 @@ flom:
     # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
     # Directory in which the server stores a generated operator token at startup. The flom command finds the token only
-    # if the value is auto. The server then uses /run/flomd if it exists. Otherwise, the server uses flomd-USER in the
-    # temporary directory. Allowed: auto, empty (no local token), or the path of a directory
+    # if this setting is auto. With auto, the server uses /run/flomd if that directory exists. Otherwise, it uses
+    # flomd-USER in the temporary directory. Allowed: auto, empty (no local token), or the path of a directory
     token-directory: auto
     # Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false if a local proxy
     # forwards remote requests. Allowed: true or false
@@ -292,7 +294,7 @@ flom:
 
   # Tracing of locks. It requires libraries that are not in the jar; see operating.md.
   tracing:
-    # Whether the server records trace spans while clients wait for locks and hold them. Allowed: true or false
+    # Whether the server creates tracing spans while clients wait for locks and hold them. Allowed: true or false
     enabled: false
     # Maximum number of held or requested locks that are traced at one time. Allowed: 1 to 1000000
     max-traced-locks: 2000

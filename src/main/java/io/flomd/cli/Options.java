@@ -81,7 +81,7 @@ final class Options {
     static final Option.YesNo PROGRESS = add(
             own(OptionGroup.WAIT, "progress")
                     .yesNo(
-                            "While waiting, print who holds the lock. This is the default on a terminal or if the CI variable is set."));
+                            "While waiting, show who holds the lock. Enabled by default on a terminal, or if the environment variable CI is set."));
     static final Option.Int PRIORITY = add(own(OptionGroup.WAIT, "priority")
             .byDefault("0")
             .integer(Argument.N, "0 to 9. Higher-priority requests are granted first."));
@@ -89,16 +89,16 @@ final class Options {
             .formerly("replace")
             .text(Argument.NAME, "Supersede older requests in this group that are waiting for the same lock."));
     static final Option.Flag TAKE_OVER = add(own(OptionGroup.WAIT, "take-over")
-            .flag("Revoke the lock and take it immediately. Requires --reason and an operator token."));
+            .flag("Take the lock away from its current holder. Requires --reason and an operator token."));
 
     static final Option.LongTime HOLD =
             add(own(OptionGroup.COMMAND, "hold").longTime("Terminate the command after this time."));
     static final Option.LongTime KEEP = add(own(OptionGroup.COMMAND, "keep")
             .usedBy(Action.RUN, Action.TAKE)
-            .longTime("Block other clients for at least this long."));
+            .longTime("Hold the lock for at least this long in total."));
     static final Option.Choice<KeepIf> KEEP_IF = add(own(OptionGroup.COMMAND, "keep-if")
             .byDefault("always")
-            .choice(KeepIf.values(), "Apply --keep always, or only if the command succeeds."));
+            .choice(KeepIf.values(), "Whether --keep always applies, or only if the command succeeds."));
     static final Option.Choice<OnLost> ON_LOST = add(own(OptionGroup.COMMAND, "on-lost")
             .key(FlomConfKey.ON_LOST)
             .byDefault("terminate")
@@ -108,7 +108,7 @@ final class Options {
             .byDefault("all")
             .choice(
                     KillMode.values(),
-                    "Signal the command and its descendants together (all), or the command first (mixed)."));
+                    "Signal the command and its descendants together (all), or signal the command first (mixed)."));
     static final Option.Int KILL_AFTER = add(own(OptionGroup.COMMAND, "kill-after")
             .key(FlomConfKey.KILL_AFTER)
             .byDefault("5s")
@@ -123,7 +123,7 @@ final class Options {
     static final Option.Int LEASE = add(own(OptionGroup.LEASE, "lease")
             .syntax(Syntax.OPTIONAL_ATTACHED)
             .key(FlomConfKey.LEASE)
-            .integer(Argument.TIME, "Use a lease with this time to live (30s if omitted)."));
+            .integer(Argument.TIME, "Use a lease. TIME is its TTL (30s if omitted)."));
     static final Option.Int TAKE = add(own(OptionGroup.LEASE, "take")
             .syntax(Syntax.OPTIONAL_ATTACHED)
             .selects(Action.TAKE)
@@ -151,10 +151,10 @@ final class Options {
             add(own(OptionGroup.OPERATE, "watch").usedBy(Action.SHOW).flag("Refresh the list every two seconds."));
     static final Option.Text RELEASE = add(own(OptionGroup.OPERATE, "release")
             .selects(Action.RELEASE)
-            .text(Argument.NAME_OR_TOKEN, "Revoke a lock from its holder (needs --reason)."));
+            .text(Argument.NAME_OR_TOKEN, "Revoke a holder's lock (needs --reason)."));
     static final Option.Flag CONSOLE = add(own(OptionGroup.OPERATE, "console")
             .selects(Action.CONSOLE)
-            .flag("Print a web console link that contains an operator token."));
+            .flag("Print a link to the web console. The link contains an operator token."));
     static final Option.Flag QUIESCE_EXIT = add(ofFlom(OptionGroup.OPERATE, "quiesce-exit")
             .letter('x')
             .selects(Action.QUIESCE_EXIT)

@@ -28,8 +28,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param port Port for traffic between nodes, unless the member list specifies one.
  * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on
  *     its own address from the member list.
- * @param secret Shared secret that authenticates the nodes (at least 16 characters). A secret or an SSL bundle is
- *     required unless all nodes use loopback addresses.
+ * @param secret Shared secret of at least 16 characters, which authenticates the nodes. Either this secret or an SSL
+ *     bundle is required unless all nodes use loopback addresses.
  * @param bundle Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
  * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks held by that node's
  *     clients. The value must be at least 10 times the renew-interval and at least 4 times the election-timeout.
@@ -40,7 +40,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxLevel Highest table level (feature set) that this node allows; auto means the highest level that its
  *     release supports. To be able to roll back, set this to the current level before you upgrade.
  * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
- *     its table differs from the table on the majority of nodes.
+ *     its table differs from that of the majority.
  * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older
  *     entries. The value is capped at 1/16 of the heap.
  */

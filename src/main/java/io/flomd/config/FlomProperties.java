@@ -57,7 +57,7 @@ public final class FlomProperties {
      * @param discoveryAttempts Number of discovery queries that a client sends.
      * @param discoveryTimeout Milliseconds that a client waits for a reply to each query; 0 means no timeout.
      * @param discoveryTtl IP time to live of a client's discovery queries.
-     * @param tcpKeepaliveTime Seconds that a connection can be idle before the first keepalive probe.
+     * @param tcpKeepaliveTime Idle time, in seconds, before the first keepalive probe.
      * @param tcpKeepaliveIntvl Seconds between keepalive probes.
      * @param tcpKeepaliveProbes Number of unanswered probes after which the server closes a connection and releases
      *     that client's locks.
@@ -147,7 +147,7 @@ public final class FlomProperties {
      *     that has been idle longest.
      * @param idleTimeout Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be
      *     shorter than this.
-     * @param stopTimeout How long active HTTP requests have to finish at the end of a shutdown.
+     * @param stopTimeout Time allowed for active HTTP requests to finish at the end of a shutdown.
      */
     @ConfigurationProperties("flom.http")
     public record Http(
@@ -166,8 +166,8 @@ public final class FlomProperties {
     /**
      * Limits on leases, which hold locks independently of a connection.
      *
-     * @param minTtl Shortest time to live that a client can request for a lease.
-     * @param maxTtl Longest time to live that a client can request for a lease.
+     * @param minTtl Shortest lease TTL that a client can request.
+     * @param maxTtl Longest lease TTL that a client can request.
      * @param maxHold Longest wait time, hold time or keep time that a request can specify.
      * @param maxPolls Maximum number of concurrent long polls and event streams for leases. Further requests get status
      *     503.
@@ -200,8 +200,8 @@ public final class FlomProperties {
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
      * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
-     *     command finds the token only if the value is auto. The server then uses /run/flomd if it exists. Otherwise,
-     *     the server uses flomd-USER in the temporary directory.
+     *     command finds the token only if this setting is auto. With auto, the server uses /run/flomd if that directory
+     *     exists. Otherwise, it uses flomd-USER in the temporary directory.
      * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
      * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further
@@ -268,7 +268,7 @@ public final class FlomProperties {
     /**
      * Distributed tracing of locks. Spring Boot's tracing settings determine where the spans are sent.
      *
-     * @param enabled Whether the server records trace spans while clients wait for locks and hold them.
+     * @param enabled Whether the server creates tracing spans while clients wait for locks and hold them.
      * @param maxTracedLocks Maximum number of held or requested locks that are traced at one time.
      */
     @ConfigurationProperties("flom.tracing")

@@ -12,21 +12,21 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Limits and policies of the lock table.
  *
  * @param maxResources Maximum number of resources.
- * @param maxResourcesPerSource Maximum number of resources that clients from one source can create; 0 means no limit.
+ * @param maxResourcesPerSource Maximum number of resources that can be created from one source; 0 means no limit.
  * @param maxWaitersPerResource Maximum number of requests in one resource's queue.
- * @param maxLocksPerSession Maximum number of locks that one session holds or waits for.
+ * @param maxLocksPerSession Maximum number of locks that one session can hold or wait for.
  * @param maxOvertakes Maximum number of times that newer requests can overtake a waiting request. Use 0 for strict FIFO
  *     order, or -1 for no limit.
  * @param maxTimestampElements Maximum number of past values that a timestamp resource stores in order to prevent
  *     duplicates.
- * @param maxTableBytes Maximum heap memory used by all resources, holders and waiters, in bytes.
+ * @param maxTableBytes Limit on the heap memory used by all resources, holders and waiters, in bytes.
  * @param maxPathLevels Maximum number of levels in a hierarchical name. Deeper names are refused with return code -14.
  * @param maxLeases Maximum number of leases; 0 disables leases.
  * @param maxLeasesPerSource Maximum number of leases opened by one source; 0 means no limit.
  * @param deadlocks How deadlocks are handled: "end" refuses the newest request, "report" just logs and counts the
  *     deadlock, and "ignore" disables detection.
  * @param timeZone Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its
- *     host's zone, and a cluster keeps the zone stored in its lock table.
+ *     host's zone, and a cluster continues to use the zone stored in its lock table.
  */
 @ConfigurationProperties("flom.locking")
 public record LockingProperties(

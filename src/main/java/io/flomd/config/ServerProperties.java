@@ -22,10 +22,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param firstMessageTimeout How long the server waits for a new connection's first complete message.
  * @param maxPendingAnswerBytes Maximum size of one client's unread responses, in bytes. A client that exceeds this
  *     limit is disconnected.
- * @param maxUnansweredRequests The server pauses reading from a connection when this many of its requests are
- *     unanswered.
+ * @param maxUnansweredRequests The server pauses reading from a connection that has this many unanswered requests.
  * @param maxPendingAnswerBytesTotal Maximum total size of all clients' unread responses, in bytes. When this limit is
- *     exceeded, the server disconnects clients that use more than an equal share of it.
+ *     exceeded, the server disconnects clients that use more than their fair share (this limit divided by
+ *     max-connections).
  * @param socketPermissions File permissions of the Unix domain socket.
  * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix
  *     domain socket are always accepted.
@@ -34,7 +34,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     indefinitely for holders.
  * @param eventLoops Number of threads that serve connections; auto means half the number of processors.
  * @param transport Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most
- *     containers block io_uring, which prevents the server from starting.
+ *     containers block io_uring, and the server then fails to start.
  * @param nodeId Number that this node includes in every session ID.
  */
 @ConfigurationProperties("flom.server")

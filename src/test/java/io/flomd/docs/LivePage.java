@@ -23,7 +23,7 @@ final class LivePage {
      * The section of install.md that writes /etc/flom.conf. If a page links to this section, the test creates that file
      * before it runs the page.
      */
-    private static final String HOST_SETUP = "install.md#hosts-that-lock";
+    private static final String HOST_SETUP = "install.md#client-hosts";
 
     private final Path bin;
 
