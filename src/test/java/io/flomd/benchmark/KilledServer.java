@@ -11,6 +11,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,6 +30,8 @@ public final class KilledServer {
     private static final int CLIENTS = 16;
     private static final int NAMES = 4;
     private static final long MAX_RESPONSE_MILLIS = 5000;
+    /** With the default timeout, a waiter would wait through several restarts, which this run would count as a hang. */
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     private final String jar;
     private final List<String> settings;
@@ -112,7 +115,9 @@ public final class KilledServer {
     }
 
     private FlomClient client() {
-        return new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", port)));
+        return new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
+                .reconnectTimeout(RECONNECT_TIMEOUT)
+                .build());
     }
 
     private void lock(LockRequest request) {
