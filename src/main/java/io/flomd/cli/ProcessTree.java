@@ -126,7 +126,8 @@ final class ProcessTree {
 
     /**
      * Terminates the command's processes. Each one gets TERM as soon as it becomes a {@linkplain #recipients
-     * recipient}, and all that remain after the grace period get KILL.
+     * recipient}, and all that remain after the grace period get KILL. Processes that a TERM handler starts get no TERM
+     * while the process that runs the handler is alive.
      *
      * @return whether all members have exited
      */
@@ -168,13 +169,27 @@ final class ProcessTree {
 
     private List<ProcessHandle> signalOthers(@Nullable String name, Set<ProcessHandle> signalled) {
         List<ProcessHandle> alive = search();
-        List<ProcessHandle> others = new ArrayList<>("KILL".equals(name) ? alive : recipients(alive));
-        others.removeAll(signalled);
+        boolean isKill = "KILL".equals(name);
+        List<ProcessHandle> others = new ArrayList<>();
+        for (ProcessHandle member : isKill ? alive : recipients(alive)) {
+            // If a process starts another one after it has received TERM, the new process is part of its cleanup.
+            if (!signalled.contains(member) && (isKill || !hasAncestorIn(signalled, member))) {
+                others.add(member);
+            }
+        }
         signalled.addAll(others);
         if (name != null) {
             send(name, others);
         }
         return alive;
+    }
+
+    private static boolean hasAncestorIn(Set<ProcessHandle> processes, ProcessHandle process) {
+        if (processes.isEmpty()) {
+            return false;
+        }
+        ProcessHandle parent = process.parent().orElse(null);
+        return parent != null && (processes.contains(parent) || hasAncestorIn(processes, parent));
     }
 
     /**
