@@ -47,7 +47,11 @@ final class RaftNode implements ReplicatedLog {
     private int yes;
     private final long[] next;
     private final long[] match;
+    /** When each node last answered while it had a vote. Only these answers count toward a majority. */
+    private final long[] votedMicros;
+    /** When each node last answered, with or without a vote. */
     private final long[] answeredMicros;
+
     private final Map<Long, CompletableFuture<Void>> proposals = new TreeMap<>();
     private boolean closed;
     /** The action that runs when this node wins an election. */
@@ -73,6 +77,7 @@ final class RaftNode implements ReplicatedLog {
         this.votes = votes;
         this.next = new long[nodes.length];
         this.match = new long[nodes.length];
+        this.votedMicros = new long[nodes.length];
         this.answeredMicros = new long[nodes.length];
     }
 
@@ -128,7 +133,7 @@ final class RaftNode implements ReplicatedLog {
         if (leads()) {
             int reached = 1;
             for (int node = 0; node < nodes.length; node++) {
-                reached += node != id && now() - answeredMicros[node] < 2 * ELECTION_MICROS ? 1 : 0;
+                reached += node != id && now() - votedMicros[node] < 2 * ELECTION_MICROS ? 1 : 0;
             }
             if (isMajority(reached)) {
                 replicate();
@@ -245,6 +250,7 @@ final class RaftNode implements ReplicatedLog {
         leader = id;
         Arrays.fill(next, disk.last() + 1);
         Arrays.fill(match, 0);
+        Arrays.fill(votedMicros, now());
         Arrays.fill(answeredMicros, now());
         disk.append(new Entry(disk.term, OWN));
         onElected.accept(this);
@@ -391,7 +397,8 @@ final class RaftNode implements ReplicatedLog {
         if (closed || !leads() || term != disk.term) {
             return;
         }
-        answeredMicros[from] = counts ? now() : answeredMicros[from];
+        answeredMicros[from] = now();
+        votedMicros[from] = counts ? now() : votedMicros[from];
         if (success) {
             match[from] = counts ? Math.max(match[from], last) : 0;
             next[from] = Math.max(next[from], last + 1);
