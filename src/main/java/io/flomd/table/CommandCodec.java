@@ -149,13 +149,18 @@ public final class CommandCodec {
 
     private static LockCommand readWithTask(SnapshotReader in, LongUnaryOperator time) {
         String task = in.readText();
-        return readRequest(in, time, request -> request.task() == null ? request.ofTask(task) : null);
+        return readRequest(
+                in,
+                time,
+                request -> request.compound() == null && request.task() == null ? request.ofTask(task) : null);
     }
 
     private static LockCommand readWithOptions(SnapshotReader in, LongUnaryOperator time) {
         AcquireOptions options = in.readOptions();
         return readRequest(in, time, request -> {
-            boolean isPlain = request.task() == null && request.options().equals(AcquireOptions.NONE);
+            boolean isPlain = request.compound() == null
+                    && request.task() == null
+                    && request.options().equals(AcquireOptions.NONE);
             return isPlain ? request.with(options) : null;
         });
     }
@@ -171,7 +176,8 @@ public final class CommandCodec {
     }
 
     /**
-     * Reads the next command and changes its lock request.
+     * Reads the next command and changes its lock request. The prefixes must be in the order in which they are written:
+     * parts, task, options. Any other order would bypass the validation of a compound request.
      *
      * @param change returns the changed request, or null if the prefix is not valid for this request
      */
