@@ -265,7 +265,7 @@ flom:
     # File that contains the operator token. Allowed: empty (none), or the path of a file
     operator-token-file: ""
     # Directory in which the server stores a generated operator token at startup. The flom command finds the token only
-    # if this setting is auto. With auto, the server uses /run/flomd if that directory exists. Otherwise, it uses
+    # if this setting is auto. In that case, the server uses /run/flomd if that directory exists. Otherwise, it uses
     # flomd-USER in the temporary directory. Allowed: auto, empty (no local token), or the path of a directory
     token-directory: auto
     # Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false if a local proxy

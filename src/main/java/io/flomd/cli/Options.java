@@ -193,7 +193,7 @@ final class Options {
                     .byDefault("5s")
                     .integer(
                             Argument.TIME,
-                            "The idle timeout of a temporary server. With 0, no server is started. A negative value disables the timeout."));
+                            "The idle timeout of a temporary server. If set to 0, no server is started. A negative value disables the timeout."));
     static final Option.Int RECONNECT_TIMEOUT = add(own(OptionGroup.SERVER, "reconnect-timeout")
             .key(FlomConfKey.RECONNECT_TIMEOUT)
             .byDefault("2m")

@@ -200,8 +200,8 @@ public final class FlomProperties {
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
      * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
-     *     command finds the token only if this setting is auto. With auto, the server uses /run/flomd if that directory
-     *     exists. Otherwise, it uses flomd-USER in the temporary directory.
+     *     command finds the token only if this setting is auto. In that case, the server uses /run/flomd if that
+     *     directory exists. Otherwise, it uses flomd-USER in the temporary directory.
      * @param trustLoopback Whether clients on 127.0.0.1 or ::1 can view and take locks without a token. Set it to false
      *     if a local proxy forwards remote requests.
      * @param maxWrongTokens Number of distinct wrong tokens that one address is allowed to try per minute. Further
