@@ -81,6 +81,8 @@ public final class MixedLoad {
                 "--flom.tls.certificate=" + own.certificate(),
                 "--flom.tls.private-key=" + own.privateKey(),
                 "--flom.tls.ca-certificate=" + own.caCertificate(),
+                // The warm-up must fill the journal, whose growth would otherwise look like a leak.
+                "--flom.admin.max-kept-events=1000",
                 "--flom.daemon.socket-name=" + socket)) {
             MixedLoad load = new MixedLoad(authority.files("client"), server, socket);
             // Warm up first, so that one-time allocations such as classes and compiled code are not mistaken for leaks.

@@ -41,6 +41,8 @@ final class ServerProcess implements AutoCloseable {
         words.add("-Xmx" + heapMegabytes + "m");
         if (!hasCollector(System.getenv("JAVA_TOOL_OPTIONS"))) {
             words.add("-XX:+UseSerialGC");
+            // By default, a full collection leaves megabytes of dead objects in place, which count as used heap.
+            words.add("-XX:MarkSweepAlwaysCompactCount=1");
         }
         words.addAll(List.of(
                 "-jar",
