@@ -162,14 +162,18 @@ public final class LockRequest {
         return with(new RequestTerms(limitMillis, holdMillis(), keepMillis(), isOwnedByThread()));
     }
 
-    /** Returns a copy that does not create a missing resource, but waits until another client creates it. */
+    /**
+     * Returns a copy that does not create a missing resource, but waits until another client creates it. In a request
+     * for {@linkplain #and several locks}, only the first lock is changed.
+     */
     public LockRequest withoutCreation() {
         return with(lock.withoutCreation());
     }
 
     /**
      * Returns a copy that sets how long the server remembers the resource, such as the last value of a sequence, while
-     * no client uses it. This applies only if the request creates the resource.
+     * no client uses it. This applies only if the request creates the resource. In a request for {@linkplain #and
+     * several locks}, only the first lock is changed.
      *
      * @throws IllegalArgumentException if the time is negative or exceeds {@link Integer#MAX_VALUE} milliseconds
      */

@@ -15,4 +15,13 @@ public interface EngineObserver {
      * @param node as in {@link io.flomd.table.SessionId}
      */
     default void onNode(int node) {}
+
+    /**
+     * Called in a cluster before each {@link #onApplied}. Leases belong to no node, so an observer that must count
+     * their events once per cluster counts only the effects of local commands. On a standalone server, every command is
+     * local and this method is not called.
+     *
+     * @param isLocal whether this node submitted the command, for one of its clients or as the leader
+     */
+    default void onOrigin(boolean isLocal) {}
 }

@@ -60,6 +60,17 @@ public final class EngineObservers implements EngineObserver {
         }
     }
 
+    @Override
+    public void onOrigin(boolean isLocal) {
+        for (int i = 0; i < observers.length; i++) {
+            try {
+                observers[i].onOrigin(isLocal);
+            } catch (RuntimeException e) {
+                drop(i, e);
+            }
+        }
+    }
+
     private void drop(int index, RuntimeException failure) {
         LOG.error("{} failed and will no longer be notified; clients are not affected", observers[index], failure);
         observers[index] = (command, effects) -> {};

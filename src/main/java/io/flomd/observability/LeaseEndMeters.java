@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts ended leases by reason, and logs a warning when a lease expires while it holds locks. Called under the
- * engine's lock.
+ * Counts ended leases by reason, and logs a warning when a lease expires while it holds locks. In a cluster, every node
+ * logs the warning, but only the node whose command ended a lease counts it. Called under the engine's lock.
  */
 public final class LeaseEndMeters implements EngineObserver {
     /**
@@ -40,6 +40,7 @@ public final class LeaseEndMeters implements EngineObserver {
 
     private @Nullable SessionId freedLease;
     private @Nullable ResourceName lastFreed;
+    private boolean isLocalCommand = true;
 
     public LeaseEndMeters(Meters meters) {
         for (SessionEnd end : List.of(SessionEnd.CLOSED, SessionEnd.EXPIRED, SessionEnd.REVOKED, SessionEnd.RETIRED)) {
@@ -54,6 +55,11 @@ public final class LeaseEndMeters implements EngineObserver {
      */
     void onRestore() {
         clients.clear();
+    }
+
+    @Override
+    public void onOrigin(boolean isLocal) {
+        isLocalCommand = isLocal;
     }
 
     @Override
@@ -83,19 +89,20 @@ public final class LeaseEndMeters implements EngineObserver {
     }
 
     private void onEnd(LockEffect.SessionEnded ended, @Nullable SessionInfo client) {
-        SafeCounter ofEnd = ends.get(ended.end());
-        if (ended.end() == SessionEnd.EXPIRED && freed > 0 && ended.session().equals(freedLease)) {
-            vanished.increment();
-            if (client != null && lastFreed != null) {
-                ClientLog.about(LOG.atWarn(), client, ended.session())
-                        .log(
-                                "{} has vanished; its lease expired and its locks were released: {}{}",
-                                ClientLog.name(client),
-                                lastFreed.text(),
-                                freed == 1 ? "" : " and " + (freed - 1) + " more");
-            }
-        } else if (ofEnd != null) {
-            ofEnd.increment();
+        boolean hasVanished = ended.end() == SessionEnd.EXPIRED
+                && freed > 0
+                && ended.session().equals(freedLease);
+        SafeCounter counter = hasVanished ? vanished : ends.get(ended.end());
+        if (counter != null && isLocalCommand) {
+            counter.increment();
+        }
+        if (hasVanished && client != null && lastFreed != null) {
+            ClientLog.about(LOG.atWarn(), client, ended.session())
+                    .log(
+                            "{} has vanished; its lease expired and its locks were released: {}{}",
+                            ClientLog.name(client),
+                            lastFreed.text(),
+                            freed == 1 ? "" : " and " + (freed - 1) + " more");
         }
     }
 }

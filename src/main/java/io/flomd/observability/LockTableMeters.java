@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts and times events in the lock table; {@link LockTableGauges} shows its contents. Each node counts only its own
- * clients, so adding up the values of all nodes gives the total for the cluster. The engine calls this class while it
- * holds its lock, so all meters are registered in advance, and nothing blocks.
+ * connections and the effects of its own commands on leases, so adding up the values of all nodes gives the total for
+ * the cluster. The engine calls this class while it holds its lock, so all meters are registered in advance, and
+ * nothing blocks.
  */
 public final class LockTableMeters implements EngineObserver {
     private enum Answer {
@@ -45,6 +46,8 @@ public final class LockTableMeters implements EngineObserver {
     private final Map<ResourceType, SafeCounter> holdsLost;
     /** Node whose sessions are counted. */
     private int node = EVERY_NODE;
+
+    private boolean isLocalCommand = true;
 
     public LockTableMeters(Meters meters) {
         this.meters = meters;
@@ -90,11 +93,22 @@ public final class LockTableMeters implements EngineObserver {
         // Use an index, because an iterator would allocate an object for each command.
         for (int i = 0; i < effects.size(); i++) {
             LockEffect effect = effects.get(i);
-            SessionId session = effect.session();
-            if (node == EVERY_NODE || session == null || session.nodeId() == node) {
+            if (isCountedHere(effect.session())) {
                 count(command, effect);
             }
         }
+    }
+
+    private boolean isCountedHere(@Nullable SessionId session) {
+        if (session == null || session.isLease() || session.isKept()) {
+            return isLocalCommand;
+        }
+        return node == EVERY_NODE || session.nodeId() == node;
+    }
+
+    @Override
+    public void onOrigin(boolean isLocal) {
+        isLocalCommand = isLocal;
     }
 
     @Override
