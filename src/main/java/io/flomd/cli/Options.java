@@ -158,7 +158,7 @@ final class Options {
     static final Option.Flag QUIESCE_EXIT = add(ofFlom(OptionGroup.OPERATE, "quiesce-exit")
             .letter('x')
             .selects(Action.QUIESCE_EXIT)
-            .flag("Shut down the server once all locks are released."));
+            .flag("Shut the server down gracefully, so that holders can finish."));
     static final Option.Flag IMMEDIATE_EXIT = add(ofFlom(OptionGroup.OPERATE, "immediate-exit")
             .letter('X')
             .selects(Action.IMMEDIATE_EXIT)

@@ -96,7 +96,7 @@ public enum LockMeters implements MeterDocumentation {
             COUNTER,
             "Number of times that a limit made the console drop timeline data or a release preview",
             Tag.LIMIT),
-    LIMITS_ALLOWED("flom.limits.allowed", GAUGE, "Effective value of each limit", Tag.LIMIT),
+    LIMITS_ALLOWED("flom.limits.allowed", GAUGE, "Effective values of the main limits", Tag.LIMIT),
     TABLE_BYTES("flom.table.bytes", GAUGE, "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
     ANSWERS_PENDING(
             "flom.answers.pending", GAUGE, "bytes", "Total size of the responses that clients have not yet read"),
