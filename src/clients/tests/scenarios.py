@@ -9,7 +9,7 @@ import subprocess
 import time
 
 from proxy import Delay, drop_request, drop_response, repeat_request, respond
-from service import CLIENT_TOKEN, TIMEOUT, Rival, eventually
+from service import CLIENT_TOKEN, TIMEOUT, Rival, Service, eventually
 from stage import DRIVERS, SHORT_TTL_MS, Stage, scenario
 
 NOT_CONFIRMED = respond(504, json.dumps({"type": "urn:flomd:problem:not-confirmed", "detail": "try another node"}))
@@ -157,6 +157,33 @@ def a_waiter_keeps_its_position_through_an_outage_that_exceeds_the_timeout(stage
 
 
 @scenario()
+def a_waiter_with_a_reused_lease_waits_through_an_outage_that_exceeds_the_timeout(stage: Stage) -> None:
+    driver = stage.driver(timeoutMs=1500)
+    driver.enter(stage.name)
+    driver.leave()
+    rival = stage.rival()
+    stage.proxy.once("acquire", lambda forward: forward())
+    stage.proxy.always = drop_request
+    driver.request(stage.name)
+    eventually("a warning", lambda: "still waiting" in stage.output())
+    stage.proxy.always = None
+    rival.release()
+    driver.expect("held")
+
+
+@scenario()
+def an_unlimited_wait_works_if_the_server_allows_only_short_waits(stage: Stage) -> None:
+    service = Service(stage.service.jar, stage.folder, "--flom.lease.max-hold=1h")
+    stage.callback(service.kill)
+    service.await_ready()
+    driver = stage.driver(url=service.url)
+    driver.enter(stage.name)
+    driver.leave()
+    driver.request(stage.name, waitMs=7_200_000)
+    assert "wait" in driver.expect("error", type="RefusedError")["message"]
+
+
+@scenario()
 def a_waiter_starts_again_when_the_server_has_forgotten_its_lease(stage: Stage) -> None:
     stage.proxy.once("acquire", respond(404, json.dumps({"type": "urn:flomd:problem:no-such-lease"})))
     stage.driver().enter(stage.name, waitMs=0)
@@ -217,6 +244,16 @@ def an_unreachable_service_is_reported_with_each_address(stage: Stage) -> None:
     message = driver.expect("error", type="UnavailableError")["message"]
     assert dead in message
     assert stage.proxy.url in message
+
+
+@scenario()
+def an_unreachable_service_is_reported_when_an_idle_lease_is_reused(stage: Stage) -> None:
+    driver = stage.driver(timeoutMs=1500)
+    driver.enter(stage.name)
+    driver.leave()
+    stage.proxy.always = drop_request
+    driver.request(stage.name)
+    driver.expect("error", type="UnavailableError")
 
 
 @scenario()

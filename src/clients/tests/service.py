@@ -47,6 +47,7 @@ class Service:
     def __init__(self, jar: Path, folder: Path, *options: str, java: str = "-XX:TieredStopAtLevel=1") -> None:
         self.port, self.lock_port = free_ports(2)
         self.url = f"http://127.0.0.1:{self.port}"
+        self.jar = jar
         self._folder = folder
         self._log = folder / f"flomd-{self.port}.log"
         self._command = [

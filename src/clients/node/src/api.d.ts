@@ -101,6 +101,8 @@ export class FlomdError extends Error {
   readonly reason: string | undefined;
   /** The server's explanation, if there is one. */
   readonly detail: string | undefined;
+  /** The HTTP parameter that the server rejected, if there is one. */
+  readonly parameter: string | undefined;
 }
 
 /** The lock was not granted within the time limit, or the server removed the request from the queue. */

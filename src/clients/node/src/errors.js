@@ -19,6 +19,7 @@ export class FlomdError extends Error {
     this.type = problem.type?.split(':').at(-1);
     this.reason = problem.reason;
     this.detail = problem.detail;
+    this.parameter = problem.parameter;
   }
 }
 

@@ -17,7 +17,8 @@ import { Deadline, backoffMs, duration } from './time.js';
 const SAFETY_MARGIN = 1 / 5;
 // Proxies close connections that are silent for long.
 const MAX_POLL_MS = 20_000;
-// The server limits the wait of a request, so an unlimited wait makes a new request after this time.
+// The server limits the wait of a request, so an unlimited wait makes a new request after this time. If the server's
+// limit is lower, the time is halved until the server accepts it.
 const MAX_WAIT_MS = 24 * 3_600_000;
 
 /** A lease on the server. It serves one lock at a time, and expires when it is no longer used. */
@@ -25,6 +26,7 @@ export class Lease {
   #service;
   #secret = randomUUID();
   number = 0;
+  maxWaitMs = MAX_WAIT_MS;
   validity = new Deadline(0);
   renewal = new Deadline(0);
 
@@ -96,8 +98,8 @@ export class Request {
           return await this.#poll(signal);
         } catch (error) {
           this.#recover(error);
+          if (!(error instanceof RefusedError)) await sleep(backoffMs(failures), undefined, { signal });
         }
-        await sleep(backoffMs(failures), undefined, { signal });
       }
     } catch (error) {
       await this.#lease?.end();
@@ -109,19 +111,20 @@ export class Request {
   async #poll(signal) {
     const { ttlMs } = this.#service;
     const lease = (this.#lease ??= await this.#nextLease(signal));
-    this.#hasReachedServer = true;
-    const pollMs = Math.min(ttlMs / 3, MAX_POLL_MS);
     // The hold time begins at an unknown moment of a poll. A second request starts it again at a known one.
     let mustRepeat = this.#holdMs < Infinity && this.#waitMs > 0;
     for (;;) {
+      // The first request on a reused lease is answered immediately, which shows that a server is reachable.
+      const pollMs = this.#hasReachedServer ? Math.min(ttlMs / 3, MAX_POLL_MS) : 0;
       const waitMs =
-        this.#waitMs === Infinity ? MAX_WAIT_MS : Math.min(this.#waitMs, Math.max(this.#waitEnd.remainingMs, 1));
+        this.#waitMs === Infinity ? lease.maxWaitMs : Math.min(this.#waitMs, Math.max(this.#waitEnd.remainingMs, 1));
       const hold = new Deadline(this.#holdMs - Math.min(this.#holdMs, ttlMs) * SAFETY_MARGIN);
       const parameters = { ...this.#parameters, wait: duration(waitMs), poll: duration(pollMs) };
       const answer = await lease.send('PUT', `/locks/${lease.number}`, parameters, {
         pollMs: Math.min(pollMs, waitMs),
         signal,
       });
+      this.#hasReachedServer = true;
       this.#outage = undefined;
       if (answer.state === 'held') {
         // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
@@ -148,6 +151,9 @@ export class Request {
       this.#endure(error);
     } else if (error instanceof UnavailableError) {
       this.#endure(error);
+    } else if (error instanceof RefusedError && error.parameter === 'wait' && this.#waitMs === Infinity) {
+      if (!this.#lease || this.#lease.maxWaitMs < 1000) throw error;
+      this.#lease.maxWaitMs /= 2;
     } else {
       throw error;
     }
@@ -173,6 +179,7 @@ export class Request {
     if (!lease || lease.validity.passed) {
       lease = new Lease(this.#service);
       await lease.send('POST', '', { ttl: duration(ttlMs), name }, { signal });
+      this.#hasReachedServer = true;
     }
     lease.number++;
     return lease;

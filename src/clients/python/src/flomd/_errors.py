@@ -20,6 +20,7 @@ class FlomdError(Exception):
         type: The server's problem type, such as ``"denied"``, if the server reported the error.
         reason: A word for programs, such as ``"timed-out"`` or ``"revoked"``, if there is one.
         detail: The server's explanation, if there is one.
+        parameter: The HTTP parameter that the server rejected, if there is one.
     """
 
     def __init__(self, message: str, problem: dict[str, Any] | None = None) -> None:
@@ -28,6 +29,7 @@ class FlomdError(Exception):
         self.type: str | None = str(self._problem.get("type", "")).rpartition(":")[2] or None
         self.reason: str | None = self._problem.get("reason")
         self.detail: str | None = self._problem.get("detail")
+        self.parameter: str | None = self._problem.get("parameter")
 
 
 class LockBusyError(FlomdError):

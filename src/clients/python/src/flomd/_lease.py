@@ -20,7 +20,8 @@ from ._support import Deadline, Pool, duration, log, pauses
 SAFETY_MARGIN = 1 / 5
 # Proxies close connections that are silent for long.
 MAX_POLL = 20.0
-# The server limits the wait of a request, so an unlimited wait makes a new request after this time.
+# The server limits the wait of a request, so an unlimited wait makes a new request after this time. If the server's
+# limit is lower, the time is halved until the server accepts it.
 MAX_WAIT = 24 * 3600.0
 
 
@@ -41,6 +42,7 @@ class Lease:
         self._service = service
         self._secret = secrets.token_urlsafe(24)
         self.number = 0
+        self.max_wait = MAX_WAIT
         self.send("POST", "", {"ttl": duration(service.ttl), "name": service.name or _describe_process()})
 
     def send(self, method: str, path: str, parameters: Json | None = None, poll: float = 0) -> Json:
@@ -92,6 +94,11 @@ class Request:
                     self.service.idle_leases.put(lease)
                 if error.reason != "timed-out" or self._wait != math.inf:
                     raise
+            except RefusedError as error:
+                lease = self._lease
+                if error.parameter != "wait" or self._wait != math.inf or not lease or lease.max_wait < 1:
+                    raise
+                lease.max_wait /= 2
             except (LockLostError, UnavailableError) as error:
                 if self.over.is_set() or error.type == "request-over":
                     raise
@@ -108,15 +115,16 @@ class Request:
 
     def _poll(self) -> Grant:
         lease = self._lease = self._lease or self._next_lease()
-        self._has_reached_server = True
-        poll = min(self.service.ttl / 3, MAX_POLL)
         # The hold time begins at an unknown moment of a poll. A second request starts it again at a known one.
         must_repeat = self._hold < math.inf and self._wait > 0
         while not self.over.is_set():
-            wait = MAX_WAIT if self._wait == math.inf else min(self._wait, max(self._wait_end.remaining(), 0.001))
+            # The first request on a reused lease is answered immediately, which shows that a server is reachable.
+            poll = min(self.service.ttl / 3, MAX_POLL) if self._has_reached_server else 0
+            wait = lease.max_wait if self._wait == math.inf else min(self._wait, max(self._wait_end.remaining(), 0.001))
             hold = Deadline(self._hold - min(self._hold, self.service.ttl) * SAFETY_MARGIN)
             parameters = {**self._parameters, "wait": duration(wait), "poll": duration(poll)}
             answer = lease.send("PUT", f"/locks/{lease.number}", parameters, min(poll, wait))
+            self._has_reached_server = True
             self._outage = None
             if answer.get("state") == "held":
                 # After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
@@ -140,6 +148,7 @@ class Request:
         lease = self.service.idle_leases.take()
         if lease is None or lease.validity.passed():
             lease = Lease(self.service)
+            self._has_reached_server = True
         lease.number += 1
         return lease
 
