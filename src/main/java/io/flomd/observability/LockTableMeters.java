@@ -4,7 +4,6 @@ import io.flomd.engine.EngineObserver;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.LeaseCommand;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.Refusal;
@@ -93,14 +92,18 @@ public final class LockTableMeters implements EngineObserver {
         // Use an index, because an iterator would allocate an object for each command.
         for (int i = 0; i < effects.size(); i++) {
             LockEffect effect = effects.get(i);
-            if (isCountedHere(effect.session())) {
+            if (isCountedHere(command, effect.session())) {
                 count(command, effect);
             }
         }
     }
 
-    private boolean isCountedHere(@Nullable SessionId session) {
-        if (session == null || session.isLease() || session.isKept()) {
+    /** A failed node cannot count the locks that its clients lose, so the leader counts them. */
+    private boolean isCountedHere(LockCommand command, @Nullable SessionId session) {
+        if (session == null
+                || session.isLease()
+                || session.isKept()
+                || (command instanceof LockCommand.LoseNode lost && lost.nodeId() == session.nodeId())) {
             return isLocalCommand;
         }
         return node == EVERY_NODE || session.nodeId() == node;
@@ -155,7 +158,7 @@ public final class LockTableMeters implements EngineObserver {
      * itself, or if a kept lock became free.
      */
     private static boolean isLost(LockCommand command, SessionId holder) {
-        return !(command instanceof LockCommand.Release || command instanceof LeaseCommand || holder.isKept());
+        return HoldEnd.causedBy(command) != HoldEnd.RELEASED && !holder.isKept();
     }
 
     private void countLimit(@Nullable Refusal refusal) {

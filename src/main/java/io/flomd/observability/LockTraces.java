@@ -3,7 +3,6 @@ package io.flomd.observability;
 import io.flomd.engine.EngineObserver;
 import io.flomd.engine.LockSession;
 import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseCommand;
 import io.flomd.table.LeaseStatus;
 import io.flomd.table.LeasedLock;
 import io.flomd.table.LockCommand;
@@ -130,10 +129,7 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         } else if (effect instanceof LockEffect.WaitEnded ended) {
             end(ended.session(), ended.request(), "abandoned");
         } else if (effect instanceof LockEffect.Released released) {
-            boolean isRevoked =
-                    command instanceof LockCommand.RevokeLock || command instanceof LockCommand.RevokeSession;
-            boolean isWanted = command instanceof LockCommand.Release || command instanceof LeaseCommand;
-            end(released.session(), released.request(), isWanted ? "released" : isRevoked ? "revoked" : LOST);
+            end(released.session(), released.request(), MeterNames.of(HoldEnd.causedBy(command)));
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             onSessionEnded(ended.session());
         } else if (effect instanceof LockEffect.Expired expired) {

@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
 import io.flomd.table.LockCommand;
+import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
+import io.flomd.table.LockTimes;
 import io.flomd.table.SessionId;
+import io.flomd.table.SessionInfo;
 import io.flomd.table.TableLimit;
 import io.flomd.table.WholeTable;
 import io.flomd.table.timestamp.TableZone;
@@ -23,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applies commands to a real lock table and checks the meters afterwards. */
 class LockTableMetersTest {
@@ -126,6 +134,41 @@ class LockTableMetersTest {
         assertThat(holdsLost("numeric")).isEqualTo(1);
         assertThat(registry.get("flom.hold").tag("type", "simple").timer().count())
                 .isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void countsLocksOfFailedNodeOnlyOnTheLeader(boolean isLeader) {
+        SessionId elsewhere = new SessionId(7, 1);
+        apply(SessionCommands.open(elsewhere, nowMicros));
+        meters.onNode(0);
+        acquire(elsewhere, "a", LockMode.EX, true);
+        acquire(ANNE, "a", LockMode.EX, true);
+
+        meters.onOrigin(isLeader);
+        apply(new LockCommand.LoseNode(7, 1, nowMicros));
+
+        assertThat(holdsLost("simple")).isEqualTo(isLeader ? 1 : 0);
+        assertThat(registry.get("flom.wait").tag("type", "simple").timer().count())
+                .as("the wait of this node's own client")
+                .isEqualTo(1);
+    }
+
+    @Test
+    void countsLockAsLostWhenItIsTakenOver() {
+        LeaseKey operator = new LeaseKey(1L << 5, 1);
+        apply(new LockCommand.Configure(1, nowMicros, LockLimits.INITIAL.with(TableLimit.LEASES, 1), TableZone.UTC));
+        apply(new LeaseCommand.Open(operator, nowMicros, new SessionInfo("http", "192.0.2.7", null, 0), 30_000_000));
+        acquire(ANNE, "a", LockMode.EX, true);
+        AcquireOptions takeover = new AcquireOptions(0, null, null, "urgent", true);
+        AcquireRequest request =
+                new AcquireRequest(ResourceName.of("a"), LockMode.EX, 0, false, true, 0, null, takeover);
+
+        apply(new LeaseCommand.Acquire(operator, 1, nowMicros, request, new LockTimes(0, 0, 0)));
+        assertThat(holdsLost("simple")).isEqualTo(1);
+
+        apply(new LeaseCommand.Release(operator, 1, nowMicros, false));
+        assertThat(holdsLost("simple")).isEqualTo(1);
     }
 
     @Test
