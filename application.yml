@@ -20,7 +20,7 @@ flom:
     multicast-address: 239.255.0.1
     # UDP port for discovery queries; 0 selects a free port. Allowed: 0 to 65535
     multicast-port: 28015
-    # The server exits after this many milliseconds without clients or resources. If the value is 0 or less, the server
+    # A server without clients or resources exits within this many milliseconds. If the value is 0 or less, the server
     # keeps running. Allowed: -2147483648 to 2147483647
     lifespan: -1
     # Path of an optional Unix domain socket for local clients. Allowed: empty (none), or a path of at most 107 bytes
@@ -132,7 +132,7 @@ flom:
     # from the member list. Allowed: empty, a host name or an IP address
     listen-address: ""
     # Shared secret of at least 16 characters, which authenticates the nodes. Either this secret or an SSL bundle is
-    # required unless all nodes use loopback addresses. Allowed: empty (none), or at least 16 characters
+    # required unless the cluster uses only loopback addresses. Allowed: empty (none), or at least 16 characters
     secret: ""
     # Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
     # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
@@ -183,8 +183,8 @@ flom:
     max-pending-answer-bytes-total: auto
     # File permissions of the Unix domain socket. Allowed: permissions for owner, group and others, such as rwxrwx---
     socket-permissions: rwx------
-    # Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix domain socket are
-    # always accepted. Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
+    # Networks from which the server accepts a shutdown message, in addition to the Unix domain socket. Access rules
+    # take precedence. Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
     shutdown-from: 127.0.0.0/8,::1
     # How long the server waits for lock holders to finish during a shutdown. If the value is 0, a signal stops the
     # server immediately, but after a shutdown message or an HTTP drain request, the server waits indefinitely for
@@ -195,7 +195,7 @@ flom:
     # Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most containers block
     # io_uring, and the server then fails to start. Allowed: epoll or io_uring
     transport: epoll
-    # Number that this node includes in every session ID. Allowed: 0 to 65535
+    # Number that a standalone server includes in session IDs. Allowed: 0 to 65535
     node-id: 0
 
   # Replies to multicast discovery queries.
@@ -227,8 +227,8 @@ flom:
     allowed-hosts: ""
     # Maximum number of lock listings served concurrently. Further requests get status 503. Allowed: 1 to 1000
     max-listings: 8
-    # Maximum number of HTTP connections. At this limit, each new connection evicts the one that has been idle longest.
-    # Allowed: 1 to 100000
+    # Maximum number of HTTP connections, excluding long polls and streams. At this limit, each new connection evicts
+    # the one that has been idle longest. Allowed: 1 to 100000
     max-http-connections: 256
     # Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be shorter than this.
     # Allowed: 10ms to 1h

@@ -136,7 +136,7 @@ clusterDomain: cluster.local
 serviceAccount:
   # -- Creates a ServiceAccount. Its token is not mounted, because flomd does not use the Kubernetes API.
   create: true
-  # -- Name of the ServiceAccount. Defaults to the release's name, or to `default` if none is created.
+  # -- Name of the ServiceAccount. Defaults to the StatefulSet's name, or to `default` if none is created.
   name: ""
   # -- Annotations for the ServiceAccount.
   annotations: {}
@@ -179,7 +179,7 @@ readinessProbe:
 preStopSeconds: 5
 
 # -- Seconds that a pod has to stop, including preStopSeconds. Holders can use all but the last 10 seconds to finish. A
-# standalone server grants no locks during this time.
+# standalone server grants no locks once preStopSeconds have passed.
 terminationGracePeriodSeconds: 30
 
 # -- Security context of the pod.
@@ -214,7 +214,7 @@ networkPolicy:
   lockFrom:
     - podSelector: {}
   # -- Peers allowed to reach managementPort, or httpPort if that is 0. With `serviceMonitor.enabled`, it defaults to
-  # the Prometheus Operator's pods.
+  # Prometheus pods in all namespaces.
   scrapeFrom: []
   # -- Peers allowed to reach httpPort, such as the ingress controller.
   adminFrom: []

@@ -29,7 +29,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on
  *     its own address from the member list.
  * @param secret Shared secret of at least 16 characters, which authenticates the nodes. Either this secret or an SSL
- *     bundle is required unless all nodes use loopback addresses.
+ *     bundle is required unless the cluster uses only loopback addresses.
  * @param bundle Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
  * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks held by that node's
  *     clients. The value must be at least 10 times the renew-interval and at least 4 times the election-timeout.

@@ -24,7 +24,7 @@ public final class FlomProperties {
      * @param unicastPort TCP port for lock clients; 0 selects a free port.
      * @param multicastAddress Multicast group for discovery queries. An empty value disables discovery.
      * @param multicastPort UDP port for discovery queries; 0 selects a free port.
-     * @param lifespan The server exits after this many milliseconds without clients or resources. If the value is 0 or
+     * @param lifespan A server without clients or resources exits within this many milliseconds. If the value is 0 or
      *     less, the server keeps running.
      * @param socketName Path of an optional Unix domain socket for local clients.
      */
@@ -143,8 +143,8 @@ public final class FlomProperties {
      * @param allowedHosts Names accepted in the Host header, in addition to IP addresses, localhost and this host's
      *     name.
      * @param maxListings Maximum number of lock listings served concurrently. Further requests get status 503.
-     * @param maxHttpConnections Maximum number of HTTP connections. At this limit, each new connection evicts the one
-     *     that has been idle longest.
+     * @param maxHttpConnections Maximum number of HTTP connections, excluding long polls and streams. At this limit,
+     *     each new connection evicts the one that has been idle longest.
      * @param idleTimeout Time after which an idle HTTP connection is closed. A load balancer's idle timeout must be
      *     shorter than this.
      * @param stopTimeout Time allowed for active HTTP requests to finish at the end of a shutdown.

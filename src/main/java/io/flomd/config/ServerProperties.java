@@ -27,15 +27,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     exceeded, the server disconnects clients that use more than their fair share (this limit divided by
  *     max-connections).
  * @param socketPermissions File permissions of the Unix domain socket.
- * @param shutdownFrom Networks from which the server accepts a shutdown message. Shutdown messages sent over the Unix
- *     domain socket are always accepted.
+ * @param shutdownFrom Networks from which the server accepts a shutdown message, in addition to the Unix domain socket.
+ *     Access rules take precedence.
  * @param drainTimeout How long the server waits for lock holders to finish during a shutdown. If the value is 0, a
  *     signal stops the server immediately, but after a shutdown message or an HTTP drain request, the server waits
  *     indefinitely for holders.
  * @param eventLoops Number of threads that serve connections; auto means half the number of processors.
  * @param transport Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most
  *     containers block io_uring, and the server then fails to start.
- * @param nodeId Number that this node includes in every session ID.
+ * @param nodeId Number that a standalone server includes in session IDs.
  */
 @ConfigurationProperties("flom.server")
 public record ServerProperties(

@@ -25,9 +25,15 @@ public enum LockMeters implements MeterDocumentation {
             "flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 if there is none (sampled)"),
     LONGEST_QUEUE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(
-            "flom.resource.holders", GAUGE, "Holders of each resource listed in flom.metrics.resources", Tag.RESOURCE),
+            "flom.resource.holders",
+            GAUGE,
+            "Holders at or below each name in flom.metrics.resources (sampled)",
+            Tag.RESOURCE),
     RESOURCE_WAITERS(
-            "flom.resource.waiters", GAUGE, "Waiters for each resource listed in flom.metrics.resources", Tag.RESOURCE),
+            "flom.resource.waiters",
+            GAUGE,
+            "Waiters at or below each name in flom.metrics.resources (sampled)",
+            Tag.RESOURCE),
     WAITS_ENDED("flom.waits.ended", COUNTER, "Waiting requests that were abandoned or refused", Tag.TYPE, Tag.OUTCOME),
     WAIT("flom.wait", TIMER, "Time from request to grant, for requests that had to wait", Tag.TYPE),
     HOLD("flom.hold", TIMER, "Time from grant to release", Tag.TYPE),
@@ -110,7 +116,7 @@ public enum LockMeters implements MeterDocumentation {
             COUNTER,
             "Attempts to reload the certificate presented to lock clients, by outcome (replaced or failed)",
             Tag.OUTCOME),
-    CLUSTER_READY("flom.cluster.ready", GAUGE, "1 if this node accepts clients"),
+    CLUSTER_READY("flom.cluster.ready", GAUGE, "1 if this node can serve clients, even while it is draining"),
     CLUSTER_ROLE(
             "flom.cluster.role",
             GAUGE,
@@ -141,7 +147,7 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_TABLES(
             "flom.cluster.tables",
             GAUGE,
-            "Number of distinct lock tables found by the last consistency check: 1 if all nodes agree, 0 before the first check"),
+            "Distinct lock tables in the last consistency check that all nodes completed: 1 if they agree, 0 before the first check"),
     CLUSTER_MEMBERS("flom.cluster.members", GAUGE, "Number of cluster members"),
     CLUSTER_MEMBERS_DIFFER(
             "flom.cluster.members.differ",
