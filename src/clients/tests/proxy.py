@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import http.client
+import json
 import socketserver
 import ssl
 import threading
@@ -82,6 +83,7 @@ class Proxy(socketserver.ThreadingTCPServer):
         self.target_port = target_port
         self.seen: list[Seen] = []
         self.always: Fault | None = None
+        self.for_long_polls: Fault | None = None
         self.closes_connections = False
         self.pending: dict[str, list[Fault]] = {}
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -117,6 +119,8 @@ class _Handler(BaseHTTPRequestHandler):
         self.server.seen.append(Seen(operation, self.headers["Flom-Lease"]))
         pending = self.server.pending.get(operation)
         fault = pending.pop(0) if pending else self.server.always
+        if operation == "acquire" and json.loads(body).get("poll") != "0ms":
+            fault = self.server.for_long_polls or fault
         response = fault(forward) if fault else forward()
         self.close_connection = response is None or self.server.closes_connections
         if response:

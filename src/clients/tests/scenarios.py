@@ -9,7 +9,7 @@ import subprocess
 import time
 
 from proxy import Delay, drop_request, drop_response, repeat_request, respond
-from service import CLIENT_TOKEN, TIMEOUT, Rival, Service, eventually
+from service import CLIENT_TOKEN, TIMEOUT, Rival, eventually
 from stage import DRIVERS, SHORT_TTL_MS, Stage, scenario
 
 NOT_CONFIRMED = respond(504, json.dumps({"type": "urn:flomd:problem:not-confirmed", "detail": "try another node"}))
@@ -173,14 +173,23 @@ def a_waiter_with_a_reused_lease_waits_through_an_outage_that_exceeds_the_timeou
 
 @scenario()
 def an_unlimited_wait_works_if_the_server_allows_only_short_waits(stage: Stage) -> None:
-    service = Service(stage.service.jar, stage.folder, "--flom.lease.max-hold=1h")
-    stage.callback(service.kill)
-    service.await_ready()
-    driver = stage.driver(url=service.url)
+    driver = stage.driver(url=stage.new_service("--flom.lease.max-hold=1h").url)
     driver.enter(stage.name)
     driver.leave()
     driver.request(stage.name, waitMs=7_200_000)
     assert "wait" in driver.expect("error", type="RefusedError")["message"]
+
+
+@scenario()
+def a_waiter_gets_its_lock_while_the_server_refuses_long_polls(stage: Stage) -> None:
+    rival = stage.rival()
+    too_many = respond(503, json.dumps({"type": "urn:flomd:problem:too-many-polls", "detail": "max-polls"}))
+    stage.proxy.for_long_polls = too_many
+    driver = stage.driver()
+    driver.request(stage.name, holdMs=600_000)
+    await_waiter(stage)
+    rival.release()
+    driver.expect("held")
 
 
 @scenario()

@@ -143,6 +143,13 @@ class Stage(contextlib.ExitStack):
         self.proxies.append(proxy)
         return proxy
 
+    def new_service(self, *options: str) -> Service:
+        """Start a separate server, for a scenario that needs other settings."""
+        service = Service(self.service.jar, self.folder, *options)
+        self.callback(service.kill)
+        service.await_ready()
+        return service
+
     def dead_url(self) -> str:
         """Return an address that refuses connections."""
         unused = self.enter_context(socket.socket())

@@ -113,9 +113,11 @@ export class Request {
     const lease = (this.#lease ??= await this.#nextLease(signal));
     // The hold time begins at an unknown moment of a poll. A second request starts it again at a known one.
     let mustRepeat = this.#holdMs < Infinity && this.#waitMs > 0;
+    // Only a request that is known to be queued uses a long poll. An immediate answer shows that a server is
+    // reachable, and it delivers a granted lock even if the server has no capacity for long polls.
+    let isQueued = false;
     for (;;) {
-      // The first request on a reused lease is answered immediately, which shows that a server is reachable.
-      const pollMs = this.#hasReachedServer ? Math.min(ttlMs / 3, MAX_POLL_MS) : 0;
+      const pollMs = isQueued ? Math.min(ttlMs / 3, MAX_POLL_MS) : 0;
       const waitMs =
         this.#waitMs === Infinity ? lease.maxWaitMs : Math.min(this.#waitMs, Math.max(this.#waitEnd.remainingMs, 1));
       const hold = new Deadline(this.#holdMs - Math.min(this.#holdMs, ttlMs) * SAFETY_MARGIN);
@@ -126,11 +128,12 @@ export class Request {
       });
       this.#hasReachedServer = true;
       this.#outage = undefined;
+      isQueued = answer.state === 'waiting';
       if (answer.state === 'held') {
         // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
         if (!mustRepeat && lease.validity.remainingMs > ttlMs / 3) return { lease, answer, hold };
         mustRepeat = false;
-      } else if (answer.state !== 'waiting') {
+      } else if (!isQueued) {
         throw new RefusedError(`unexpected response: ${quote(answer)}`);
       }
     }

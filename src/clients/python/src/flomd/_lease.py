@@ -117,21 +117,24 @@ class Request:
         lease = self._lease = self._lease or self._next_lease()
         # The hold time begins at an unknown moment of a poll. A second request starts it again at a known one.
         must_repeat = self._hold < math.inf and self._wait > 0
+        # Only a request that is known to be queued uses a long poll. An immediate answer shows that a server is
+        # reachable, and it delivers a granted lock even if the server has no capacity for long polls.
+        is_queued = False
         while not self.over.is_set():
-            # The first request on a reused lease is answered immediately, which shows that a server is reachable.
-            poll = min(self.service.ttl / 3, MAX_POLL) if self._has_reached_server else 0
+            poll = min(self.service.ttl / 3, MAX_POLL) if is_queued else 0
             wait = lease.max_wait if self._wait == math.inf else min(self._wait, max(self._wait_end.remaining(), 0.001))
             hold = Deadline(self._hold - min(self._hold, self.service.ttl) * SAFETY_MARGIN)
             parameters = {**self._parameters, "wait": duration(wait), "poll": duration(poll)}
             answer = lease.send("PUT", f"/locks/{lease.number}", parameters, min(poll, wait))
             self._has_reached_server = True
             self._outage = None
+            is_queued = answer.get("state") == "waiting"
             if answer.get("state") == "held":
                 # After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
                 if not must_repeat and lease.validity.remaining() > self.service.ttl / 3:
                     return Grant(lease, answer, hold)
                 must_repeat = False
-            elif answer.get("state") != "waiting":
+            elif not is_queued:
                 raise RefusedError(f"unexpected response: {answer!r}")
         raise RefusedError("the request was withdrawn")
 
