@@ -7,14 +7,17 @@ import io.flomd.resource.ResourceType;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.Refusal;
+import io.flomd.table.SessionEnd;
 import io.flomd.table.SessionId;
 import io.flomd.table.TableLimit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -89,21 +92,30 @@ public final class LockTableMeters implements EngineObserver {
 
     @Override
     public void onApplied(LockCommand command, List<LockEffect> effects) {
+        Set<SessionId> orphans = sessionsOfFailedNodes(effects);
         // Use an index, because an iterator would allocate an object for each command.
         for (int i = 0; i < effects.size(); i++) {
             LockEffect effect = effects.get(i);
-            if (isCountedHere(command, effect.session())) {
+            if (isCountedHere(effect.session(), orphans)) {
                 count(command, effect);
             }
         }
     }
 
-    /** A failed node cannot count the locks that its clients lose, so the leader counts them. */
-    private boolean isCountedHere(LockCommand command, @Nullable SessionId session) {
-        if (session == null
-                || session.isLease()
-                || session.isKept()
-                || (command instanceof LockCommand.LoseNode lost && lost.nodeId() == session.nodeId())) {
+    /** Returns the sessions that ended with their node. That node cannot count them, so the leader does. */
+    private static Set<SessionId> sessionsOfFailedNodes(List<LockEffect> effects) {
+        Set<SessionId> sessions = Set.of();
+        for (int i = 0; i < effects.size(); i++) {
+            if (effects.get(i) instanceof LockEffect.SessionEnded ended && ended.end() == SessionEnd.NODE_LOST) {
+                sessions = sessions.isEmpty() ? new HashSet<>() : sessions;
+                sessions.add(ended.session());
+            }
+        }
+        return sessions;
+    }
+
+    private boolean isCountedHere(@Nullable SessionId session, Set<SessionId> orphans) {
+        if (session == null || session.isLease() || session.isKept() || orphans.contains(session)) {
             return isLocalCommand;
         }
         return node == EVERY_NODE || session.nodeId() == node;

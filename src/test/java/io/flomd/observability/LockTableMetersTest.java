@@ -155,6 +155,25 @@ class LockTableMetersTest {
     }
 
     @Test
+    void countsAllLocksOfFailedNodeWhenTheirReleaseTakesSeveralCommands() {
+        int sessions = 2_500;
+        apply(new LockCommand.Configure(1, nowMicros, LockLimits.INITIAL, TableZone.UTC));
+        meters.onNode(0);
+        for (int counter = 1; counter <= sessions; counter++) {
+            SessionId elsewhere = new SessionId(7, counter);
+            apply(SessionCommands.open(elsewhere, nowMicros));
+            acquire(elsewhere, "a" + counter, LockMode.EX, true);
+        }
+
+        apply(new LockCommand.LoseNode(7, sessions, nowMicros));
+        assertThat(holdsLost("simple")).isLessThan(sessions);
+        apply(new LockCommand.Tick(nowMicros));
+        apply(new LockCommand.Tick(nowMicros));
+
+        assertThat(holdsLost("simple")).isEqualTo(sessions);
+    }
+
+    @Test
     void countsLockAsLostWhenItIsTakenOver() {
         LeaseKey operator = new LeaseKey(1L << 5, 1);
         apply(new LockCommand.Configure(1, nowMicros, LockLimits.INITIAL.with(TableLimit.LEASES, 1), TableZone.UTC));
