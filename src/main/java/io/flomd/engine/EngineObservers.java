@@ -3,6 +3,7 @@ package io.flomd.engine;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,20 +52,18 @@ public final class EngineObservers implements EngineObserver {
 
     @Override
     public void onNode(int node) {
-        for (int i = 0; i < observers.length; i++) {
-            try {
-                observers[i].onNode(node);
-            } catch (RuntimeException e) {
-                drop(i, e);
-            }
-        }
+        notifyEach(observer -> observer.onNode(node));
     }
 
     @Override
     public void onOrigin(boolean isLocal) {
+        notifyEach(observer -> observer.onOrigin(isLocal));
+    }
+
+    private void notifyEach(Consumer<EngineObserver> notification) {
         for (int i = 0; i < observers.length; i++) {
             try {
-                observers[i].onOrigin(isLocal);
+                notification.accept(observers[i]);
             } catch (RuntimeException e) {
                 drop(i, e);
             }
