@@ -17,6 +17,8 @@ import { Deadline, backoffMs, duration } from './time.js';
 const SAFETY_MARGIN = 1 / 5;
 // Proxies close connections that are silent for long.
 const MAX_POLL_MS = 20_000;
+// The first poll is short, so that its answer soon shows whether a server is reachable.
+const FIRST_POLL_MS = 1000;
 // The server limits the wait of a request, so an unlimited wait makes a new request after this time. If the server's
 // limit is lower, the time is halved until the server accepts it.
 const MAX_WAIT_MS = 24 * 3_600_000;
@@ -70,6 +72,7 @@ export class Request {
   /** @type {Lease | undefined} */
   #lease;
   #hasReachedServer = false;
+  #nextPollMs = FIRST_POLL_MS;
 
   /**
    * @param {Service} service
@@ -113,11 +116,10 @@ export class Request {
     const lease = (this.#lease ??= await this.#nextLease(signal));
     // The hold time begins at an unknown moment of a poll. A second request starts it again at a known one.
     let mustRepeat = this.#holdMs < Infinity && this.#waitMs > 0;
-    // Only a request that is known to be queued uses a long poll. An immediate answer shows that a server is
-    // reachable, and it delivers a granted lock even if the server has no capacity for long polls.
-    let isQueued = false;
     for (;;) {
-      const pollMs = isQueued ? Math.min(ttlMs / 3, MAX_POLL_MS) : 0;
+      const pollMs = Math.min(ttlMs / 3, this.#nextPollMs);
+      // Retry without polling, so that a granted lock arrives even if the server has no capacity for polls.
+      this.#nextPollMs = 0;
       const waitMs =
         this.#waitMs === Infinity ? lease.maxWaitMs : Math.min(this.#waitMs, Math.max(this.#waitEnd.remainingMs, 1));
       const hold = new Deadline(this.#holdMs - Math.min(this.#holdMs, ttlMs) * SAFETY_MARGIN);
@@ -128,12 +130,13 @@ export class Request {
       });
       this.#hasReachedServer = true;
       this.#outage = undefined;
-      isQueued = answer.state === 'waiting';
       if (answer.state === 'held') {
         // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
         if (!mustRepeat && lease.validity.remainingMs > ttlMs / 3) return { lease, answer, hold };
         mustRepeat = false;
-      } else if (!isQueued) {
+      } else if (answer.state === 'waiting') {
+        this.#nextPollMs = MAX_POLL_MS;
+      } else {
         throw new RefusedError(`unexpected response: ${quote(answer)}`);
       }
     }

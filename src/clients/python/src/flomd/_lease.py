@@ -20,6 +20,8 @@ from ._support import Deadline, Pool, duration, log, pauses
 SAFETY_MARGIN = 1 / 5
 # Proxies close connections that are silent for long.
 MAX_POLL = 20.0
+# The first poll is short, so that its answer soon shows whether a server is reachable.
+FIRST_POLL = 1.0
 # The server limits the wait of a request, so an unlimited wait makes a new request after this time. If the server's
 # limit is lower, the time is halved until the server accepts it.
 MAX_WAIT = 24 * 3600.0
@@ -80,6 +82,7 @@ class Request:
         self._outage: Deadline | None = None
         self._lease: Lease | None = None
         self._has_reached_server = False
+        self._next_poll = FIRST_POLL
 
     def run(self) -> Grant:
         """Wait for the lock. Repeats the request after failures, and replaces a lease that has ended."""
@@ -117,24 +120,24 @@ class Request:
         lease = self._lease = self._lease or self._next_lease()
         # The hold time begins at an unknown moment of a poll. A second request starts it again at a known one.
         must_repeat = self._hold < math.inf and self._wait > 0
-        # Only a request that is known to be queued uses a long poll. An immediate answer shows that a server is
-        # reachable, and it delivers a granted lock even if the server has no capacity for long polls.
-        is_queued = False
         while not self.over.is_set():
-            poll = min(self.service.ttl / 3, MAX_POLL) if is_queued else 0
+            poll = min(self.service.ttl / 3, self._next_poll)
+            # Retry without polling, so that a granted lock arrives even if the server has no capacity for polls.
+            self._next_poll = 0
             wait = lease.max_wait if self._wait == math.inf else min(self._wait, max(self._wait_end.remaining(), 0.001))
             hold = Deadline(self._hold - min(self._hold, self.service.ttl) * SAFETY_MARGIN)
             parameters = {**self._parameters, "wait": duration(wait), "poll": duration(poll)}
             answer = lease.send("PUT", f"/locks/{lease.number}", parameters, min(poll, wait))
             self._has_reached_server = True
             self._outage = None
-            is_queued = answer.get("state") == "waiting"
             if answer.get("state") == "held":
                 # After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
                 if not must_repeat and lease.validity.remaining() > self.service.ttl / 3:
                     return Grant(lease, answer, hold)
                 must_repeat = False
-            elif not is_queued:
+            elif answer.get("state") == "waiting":
+                self._next_poll = MAX_POLL
+            else:
                 raise RefusedError(f"unexpected response: {answer!r}")
         raise RefusedError("the request was withdrawn")
 
