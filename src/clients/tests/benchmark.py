@@ -74,8 +74,8 @@ def main() -> None:
                 samples["1 process: locks/s"][name] += count_locks(programs[:1])
                 rates = count_locks(programs)
                 samples[f"{PROCESSES} processes, 1 name: locks/s"][name].append(sum(rates))
-                samples["their fewest locks / most"][name].append(min(rates) / max(rates))
-                samples["hand-over, ms"][name] += [hand_over(*programs[:2]) for _ in range(HAND_OVERS)]
+                samples[f"{PROCESSES} processes, 1 name: fairness"][name].append(min(rates) / max(rates))
+                samples["handover from holder to waiter, ms"][name] += [hand_over(*programs[:2]) for _ in range(HAND_OVERS)]
 
     print("| |", " | ".join(LIBRARIES), "|")
     print("|---" * (len(LIBRARIES) + 1) + "|")
