@@ -75,7 +75,9 @@ def main() -> None:
                 rates = count_locks(programs)
                 samples[f"{PROCESSES} processes, 1 name: locks/s"][name].append(sum(rates))
                 samples[f"{PROCESSES} processes, 1 name: fairness"][name].append(min(rates) / max(rates))
-                samples["handover from holder to waiter, ms"][name] += [hand_over(*programs[:2]) for _ in range(HAND_OVERS)]
+                samples["handover from holder to waiter, ms"][name] += [
+                    hand_over(*programs[:2]) for _ in range(HAND_OVERS)
+                ]
 
     print("| |", " | ".join(LIBRARIES), "|")
     print("|---" * (len(LIBRARIES) + 1) + "|")
