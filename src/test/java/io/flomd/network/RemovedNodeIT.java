@@ -124,6 +124,7 @@ class RemovedNodeIT {
         nodes.kill(removed);
         client.close();
         assertThat(remove(leader, removed).get(LIMIT_SECONDS, TimeUnit.SECONDS))
+                .contains("\"name\":\"" + leader)
                 .doesNotContain("\"name\":\"" + removed);
         try (FlomClient other = clientOf(leader)) {
             assertThat(other.tryAcquire(LockRequest.of("held").notWaiting())).isPresent();
