@@ -2,7 +2,8 @@
 # Checks the Python and Node clients. Needs python3 with pip (or micromamba), npm and openssl.
 #
 #   check.sh               lint, then test
-#   check.sh lint          installs the tools in target/clients, and runs ruff, mypy, Prettier, ESLint and tsc
+#   check.sh lint          installs the tools in target/clients, and runs ruff, mypy, Prettier, ESLint, tsc and api
+#   check.sh api [ARGS]    compares the public interfaces with those of the releases; --record COMMIT adds a release
 #   check.sh format        formats the sources
 #   check.sh test [ARGS]   runs the scenarios against target/flomd.jar; --help lists the arguments
 #
@@ -39,6 +40,8 @@ install() {
 ruff() { "$python_tools/ruff" "$@" --config "$clients/tools/ruff.toml" "$clients"; }
 prettier() { "$node_tools/prettier" "$@" --log-level warn --single-quote --print-width 120 "$clients/**/*.{js,mjs,ts}"; }
 
+api() { PYTHONPATH=$clients/python/src "$python_tools/python" "$clients/tests/interfaces.py" "$@"; }
+
 lint() {
   ruff check
   ruff format --check
@@ -47,6 +50,7 @@ lint() {
   cp "$clients/tools/eslint.config.mjs" "$tools"
   "$node_tools/eslint" -c "$tools/eslint.config.mjs" "$clients"
   "$node_tools/tsc" -p "$clients/tools"
+  api
 }
 
 format() {
@@ -63,7 +67,8 @@ scenarios() {
 case ${1-all} in
   all) install; lint; scenarios ;;
   lint) install; lint ;;
+  api) install; api "${@:2}" ;;
   format) install; format ;;
   test) install; scenarios "${@:2}" ;;
-  *) echo "usage: $0 [lint | format | test [ARGS]]" >&2; exit 2 ;;
+  *) echo "usage: $0 [lint | api [ARGS] | format | test [ARGS]]" >&2; exit 2 ;;
 esac
