@@ -29,13 +29,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * are shifted, so the data has a fixed age whenever the test runs.
  */
 @Tag("system")
-@Tag("release")
 @Tag("together")
 class StoredDataIT {
     private static final Path FORMATS = Path.of("src/test/resources/formats");
     /**
-     * Whether to test every data set at every age. By default, only two data sets per release are tested: one from a
-     * single node and one from three nodes.
+     * Whether to test every data set at every age. By default, the test opens the data of a single node of each
+     * release, and that of three nodes of the latest release.
      */
     private static final boolean ALL = Boolean.getBoolean("formats.all");
 
@@ -71,12 +70,11 @@ class StoredDataIT {
     static Stream<Arguments> data() {
         Set<String> usual = Set.of(
                 "b0aaaf1/one-crashed" + SOON,
-                "b0aaaf1/three-crashed" + LATE,
                 "3db6ca8/one-stopped" + LATE,
-                "3db6ca8/three-crashed" + SOON,
                 "a51e15c/one-crashed" + LATE,
-                "a51e15c/three-stopped" + SOON);
-        return Stream.of("b0aaaf1", "3db6ca8", "a51e15c")
+                "14b7b1b/one-stopped" + LATE,
+                "14b7b1b/three-crashed" + SOON);
+        return Stream.of("b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b")
                 .flatMap(release -> Stream.of("one-crashed", "one-stopped", "three-crashed", "three-stopped")
                         .map(name -> release + "/" + name))
                 .flatMap(data -> Stream.of(SOON, LATE)
@@ -119,12 +117,15 @@ class StoredDataIT {
                     .contains("\"ttlMillis\":86400000")
                     .containsSubsequence("\"/leased\"", "\"held\"", '"' + was("lease.1") + '"')
                     .containsSubsequence("\"pool[5]\",", "\"quantity\":2", "\"held\"", '"' + was("lease.3") + '"');
-            // Some data sets contain three more requests: one with a priority and a reason, one for several locks, and
-            // one for several elements.
-            for (String request : List.of("lease.5", "lease.6", "lease.7")) {
+            // Some data sets contain more requests: one with a priority and a reason, one for several locks, one for
+            // several elements, one under a reservation, and one whose lock was downgraded.
+            for (String request : List.of("lease.5", "lease.6", "lease.7", "lease.8", "lease.9")) {
                 if (was.containsKey(request)) {
                     assertThat(content).as(request).contains('"' + was(request) + '"');
                 }
+            }
+            if (was.containsKey("lease.9")) {
+                assertThat(content).containsPattern("\"/downgraded\"[^}]*\"mode\":\"PR\"");
             }
         }
         assertThat(List.of("/leased", "/kept")).allMatch(name -> KnownResources.isBusy(nodes.get(0), name));

@@ -63,7 +63,8 @@ final class StoredNodes implements AutoCloseable {
                 "--flom.discovery.enabled=false",
                 // Use a long lease, because other tests run in parallel and may stall a node for a while.
                 "--flom.cluster.node-lease=20s",
-                "--flom.cluster.members=" + stored.getProperty("members"),
+                // The file lists member ids, such as n1@aaf73d0b2bbf47f0, but the setting takes only names.
+                "--flom.cluster.members=" + stored.getProperty("members").replaceAll("@\\p{XDigit}+", ""),
                 "--flom.cluster.node=" + stored.getProperty("node"),
                 "--flom.cluster.data-directory=" + record.getParent()));
         sockets.add(socket);
