@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the service from an earlier commit of this repository, and extracts it to target/releases/COMMIT/flomd.jar,
-# with its libraries in the lib directory next to it. An existing build is reused. The script prints the path of the
-# jar.
+# with its libraries in the lib directory next to it. If the commit has Debian packages, they are also put next to it.
+# An existing build is reused. The script prints the path of the jar.
 # Usage: src/test/scripts/earlier-release.sh COMMIT
 # The exit status is 1 if the build fails, and 2 if the commit is not in this clone.
 # JAVA_HOME, MAVEN_HOME and MAVEN_REPOSITORY override the defaults: java and mvn on the PATH, and ~/.m2/repository.
@@ -35,6 +35,7 @@ if [ ! -f "$folder/flomd.jar" ]; then
         exit 1
     fi
     "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Djarmode=tools -jar "$work/target/flomd.jar" extract --destination "$work/apart"
+    find "$work/target" -maxdepth 1 -name '*.deb' -exec mv {} "$work/apart" \;
     mv "$work/apart" "$folder"
     rm -rf "$work" "$work.log"
 fi

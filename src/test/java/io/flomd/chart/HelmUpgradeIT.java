@@ -3,6 +3,7 @@ package io.flomd.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.chart.HelmCommand.Run;
+import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,6 +72,16 @@ class HelmUpgradeIT {
         String values = " -f " + Chart.DIRECTORY.resolve("examples/" + mode + ".yaml");
         installEarlier(values);
         succeed("helm upgrade flomd helm/flomd" + OPTIONS + values);
+        assertThat(api.takeChanges())
+                .contains("CHANGE StatefulSet/flomd")
+                .noneMatch(change -> change.startsWith("DELETE"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--set cluster.enabled=true"})
+    void upgradesFromLatestReleaseWithoutDeletingObjects(String values) {
+        installEarlier(Releases.LATEST, values);
+        succeed("helm upgrade flomd helm/flomd --reset-then-reuse-values --set-string image.tag=next" + OPTIONS);
         assertThat(api.takeChanges())
                 .contains("CHANGE StatefulSet/flomd")
                 .noneMatch(change -> change.startsWith("DELETE"));

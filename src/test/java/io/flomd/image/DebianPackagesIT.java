@@ -2,7 +2,9 @@ package io.flomd.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.network.OtherBuilds;
 import io.flomd.network.RunningProcess;
+import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +82,30 @@ class DebianPackagesIT {
         assertThat(run("ls /etc/flomd /var/lib/flomd/")).contains("application.yml", "node");
         run("apt-get purge -q -y flomd flom");
         assertThat(run("find / -xdev -name '*flom*' -not -path '/srv/*'")).isEmpty();
+    }
+
+    @Test
+    void upgradeFromLatestReleaseKeepsSettingsAndLocks() throws IOException {
+        SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
+        for (String name : List.of("flom.deb", "flomd.deb")) {
+            Files.copy(OtherBuilds.earlierPackage(Releases.LATEST, name), shared.resolve("released-" + name));
+        }
+        host = new DebianHost(shared);
+        run(INSTALL + "/srv/released-flomd.deb /srv/released-flom.deb");
+        run(NODE + "systemctl restart flomd");
+        run("flom -r /kept --take=1h");
+        String process = "systemctl show --property=MainPID flomd";
+        String before = run(process);
+
+        run(INSTALL + "-o Dpkg::Options::=--force-confold /srv/flomd.deb /srv/flom.deb");
+
+        assertThat(run("dpkg-query --show --showformat='${Version}' flomd"))
+                .isEqualTo(run("dpkg-deb --field /srv/flomd.deb Version"));
+        assertThat(run(process)).as("the upgrade restarts the service").isNotEqualTo(before);
+        assertThat(run("flom -r /backup -- echo locked")).isEqualTo("locked");
+        assertThat(host.run("flom -r /kept -o 0 -- echo never").status())
+                .as("the lock outlives the upgrade")
+                .isEqualTo(98);
     }
 
     /**

@@ -29,9 +29,11 @@ class OldServerCompatibilityIT {
     private static final Path LIBRARY = Path.of("target", "flomd-client.jar");
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final String WORKS_UNDER_A_LOCK = "Options";
+    /** The release whose library offered requests under another lock before its server had child locks. */
+    private static final String WITHOUT_CHILD_LOCKS = "a51e15c";
 
     @ParameterizedTest
-    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c"})
+    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b"})
     void currentLibraryWorksWithServerOfEarlierRelease(String release) throws IOException {
         int port = FreePorts.one();
         List<String> command = new ArrayList<>(List.of(Jvm.program()));
@@ -49,7 +51,7 @@ class OldServerCompatibilityIT {
                     .split("(?m)^# ")) {
                 if (!recorded.isEmpty()) {
                     String name = recorded.lines().findFirst().orElseThrow();
-                    if (name.equals(WORKS_UNDER_A_LOCK)) {
+                    if (name.equals(WORKS_UNDER_A_LOCK) && release.equals(WITHOUT_CHILD_LOCKS)) {
                         requireRefusal(release, recorded, port);
                     } else {
                         assertThat(name + "\n" + Commands.run(command(release, name, port)))

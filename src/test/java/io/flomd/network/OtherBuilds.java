@@ -20,7 +20,7 @@ import java.util.Map;
  * Provides builds of the service other than the current one. A build is represented by the arguments of {@code java}
  * that precede the service's own arguments.
  */
-final class OtherBuilds {
+public final class OtherBuilds {
     private static final String MANIFEST = "META-INF/MANIFEST.MF";
     private static final String BUILD_LIMIT = "15m";
     /** The script's exit status if the commit is missing, as in a shallow clone. */
@@ -33,6 +33,15 @@ final class OtherBuilds {
      * {@code target}.
      */
     static List<String> earlier(String commit) {
+        return run(earlierJar(commit));
+    }
+
+    /** Returns a Debian package of an earlier commit, such as {@code flomd.deb}. */
+    public static Path earlierPackage(String commit, String name) {
+        return earlierJar(commit).resolveSibling(name);
+    }
+
+    private static Path earlierJar(String commit) {
         SystemRequirements.requirePrograms("git", "flock", "timeout");
         List<String> command = new ArrayList<>(List.of("timeout", BUILD_LIMIT, "env"));
         command.add("JAVA_HOME=" + System.getProperty("java.home"));
@@ -44,7 +53,7 @@ final class OtherBuilds {
             SystemRequirements.refuse(made.output().strip());
         }
         assertThat(made.status()).as(made.output()).isZero();
-        return run(Path.of(made.output().strip()));
+        return Path.of(made.output().strip());
     }
 
     /** If Maven has set the system property, passes its value to the script in an environment variable. */

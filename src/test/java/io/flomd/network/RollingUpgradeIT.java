@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.cli.FlomCommand;
 import io.flomd.table.LockTable;
+import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,8 +31,8 @@ import org.springframework.util.FileSystemUtils;
 @Tag("release")
 class RollingUpgradeIT {
     /**
-     * The number of rounds. If it is more than one, the test first upgrades and rolls back all nodes repeatedly. Use
-     * {@code -Dcluster.rounds=10} for a long run.
+     * How often all nodes are upgraded and rolled back before the upgrade is finalized. Use {@code -Dcluster.rounds=10}
+     * for a long run.
      */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
 
@@ -55,7 +56,7 @@ class RollingUpgradeIT {
     private static final String HELD = "--flom.cluster.max-level=" + LockTable.NEWEST_LEVEL;
     private static final String SEQUENCE = "_s_orders[1]";
     private static final String RELEASE_OF_LEVEL_2 = "3db6ca8";
-    private static final String LAST_RELEASE = "a51e15c";
+    private static final String RELEASE_OF_LEVEL_3 = "a51e15c";
 
     @TempDir
     private Path root;
@@ -100,7 +101,7 @@ class RollingUpgradeIT {
     void allowsRollbackUntilUpgradeIsFinalized() throws InterruptedException {
         startNodes(present);
         next = OtherBuilds.changed("next-release", NextRelease.VERSION, NextRelease.CHANGES);
-        for (int i = 1; i < ROUNDS; i++) {
+        for (int i = 0; i < ROUNDS; i++) {
             for (String name : nodes.names()) {
                 restart("upgraded, and held", name, next, HELD);
             }
@@ -126,10 +127,7 @@ class RollingUpgradeIT {
         startNodes(OtherBuilds.earlier(RELEASE_OF_LEVEL_2));
         level = nodes.level("n1");
         assertThat(level).isLessThan(LockTable.NEWEST_LEVEL);
-        List<RunningProcess> leased = nodes.names().stream()
-                .map(name -> Jvm.start(elsewhere, MovingClient.class, nodes.addresses(name), "leased" + name, "PT1M"))
-                .toList();
-        leased.forEach(client -> client.await("a lock", LIMIT, line -> line.startsWith("held 1")));
+        List<RunningProcess> leased = startLeaseHolders();
         for (String name : nodes.names()) {
             restart("upgraded from level 2", name, present);
             if (!name.equals("n3")) {
@@ -139,6 +137,43 @@ class RollingUpgradeIT {
         awaitLevel(LockTable.NEWEST_LEVEL);
         assertThat(commandWithPriority("n1")).contains("done before others");
         requireEqualTables();
+        requireLeasesKept(leased);
+        assertThat(history.faults((earlier, later) -> false)).isEmpty();
+    }
+
+    /** The latest release must be able to read what the current build writes while the table level is held. */
+    @Test
+    void keepsLeasedLocksDuringUpgradeFromLatestReleaseAndRollback() throws InterruptedException {
+        List<String> latest = OtherBuilds.earlier(Releases.LATEST);
+        startNodes(latest);
+        level = nodes.level("n1");
+        List<RunningProcess> leased = startLeaseHolders();
+        for (String name : nodes.names()) {
+            restart("upgraded from the latest release, and held", name, present, "--flom.cluster.max-level=" + level);
+        }
+        for (String name : nodes.names()) {
+            restart("back to the latest release", name, latest);
+        }
+        for (String name : nodes.names()) {
+            restart("upgraded from the latest release", name, present);
+        }
+        awaitLevel(LockTable.NEWEST_LEVEL);
+        requireEqualTables();
+        requireLeasesKept(leased);
+        assertThat(history.faults((earlier, later) -> false)).isEmpty();
+    }
+
+    /** Starts one client with a lease at each node, and waits until each holds its lock. */
+    private List<RunningProcess> startLeaseHolders() {
+        List<RunningProcess> leased = nodes.names().stream()
+                .map(name -> Jvm.start(elsewhere, MovingClient.class, nodes.addresses(name), "leased" + name, "PT1M"))
+                .toList();
+        leased.forEach(client -> client.await("a lock", LIMIT, line -> line.startsWith("held 1")));
+        return leased;
+    }
+
+    /** Checks that these clients have never lost their locks, and stops them. */
+    private void requireLeasesKept(List<RunningProcess> leased) {
         for (String name : nodes.names()) {
             assertThat(nodes.locks("n1")).anyMatch(line -> line.contains("leased" + name + " "));
         }
@@ -147,25 +182,24 @@ class RollingUpgradeIT {
             assertThat(client.text()).doesNotContain("lost");
             client.close();
         }
-        assertThat(history.faults((earlier, later) -> false)).isEmpty();
     }
 
     @Test
-    void allowsMembershipChangesAfterUpgradeFromPreviousRelease() throws Exception {
-        List<String> last = OtherBuilds.earlier(LAST_RELEASE);
-        startNodes(last);
+    void allowsMembershipChangesAfterUpgradeFromReleaseWithoutMemberIds() throws Exception {
+        List<String> old = OtherBuilds.earlier(RELEASE_OF_LEVEL_3);
+        startNodes(old);
         level = nodes.level("n1");
         assertThat(askAsLease("n1", "before", "/locks/1", "-dttl=1h", "-dresource=/leased"))
                 .contains("held");
         String[] several = {"-dttl=1h", "-dresource=/one", "-dresource=/two", "-dwait=1h", "-dpoll=0"};
         assertThat(askAsLease("n1", "holder", "/locks/1", several)).contains("held");
         assertThat(askAsLease("n2", "waiter", "/locks/1", several)).contains("waiting");
-        restart("upgraded from the last release", "n1", present);
+        restart("upgraded from level 3", "n1", present);
         assertThat(commandWithSeveralLocks("n1")).contains("done with both");
         assertThat(commandWithSeveralLocks("n1", "--hold=1h")).contains("with a maximum hold time");
-        restart("downgraded again", "n1", last);
+        restart("downgraded again", "n1", old);
         for (String name : nodes.names()) {
-            restart("upgraded from the last release", name, present);
+            restart("upgraded from level 3", name, present);
         }
         awaitLevel(LockTable.NEWEST_LEVEL);
         assertThat(commandWithSeveralLocks("n1", "--hold=1h")).contains("done with both");
@@ -200,15 +234,12 @@ class RollingUpgradeIT {
         assertThat(resources.take(nodes.socket("n3"), SEQUENCE)).isEqualTo(Integer.toString(orders + 1));
     }
 
-    /**
-     * The replacement must work even though members that run the previous release mistake the new member's id for its
-     * name.
-     */
+    /** The replacement must work even though members that run release 0.4 mistake the new member's id for its name. */
     @Test
-    void nodeCanBeReplacedWhileAnotherStillRunsPreviousRelease() throws Exception {
-        startNodes(OtherBuilds.earlier(LAST_RELEASE));
+    void nodeCanBeReplacedWhileAnotherStillRunsReleaseWithoutMemberIds() throws Exception {
+        startNodes(OtherBuilds.earlier(RELEASE_OF_LEVEL_3));
         level = nodes.level("n1");
-        restart("upgraded from the last release", "n1", present);
+        restart("upgraded from level 3", "n1", present);
         operate("n1", "PUT", "/leader?node=n1&reason=test");
         install("n3", present);
         replace("n3");
