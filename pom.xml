@@ -987,6 +987,30 @@
                 </configuration>
               </execution>
               <execution>
+                <!-- src/build/lint-tests.sh runs this, and selects the files. -->
+                <id>error-prone-tests</id>
+                <configuration>
+                  <testIncludes>${flomd.lint.tests}</testIncludes>
+                  <outputDirectory>${project.build.directory}/error-prone-tests/classes</outputDirectory>
+                  <generatedTestSourcesDirectory>${project.build.directory}/error-prone-tests/generated</generatedTestSourcesDirectory>
+                  <compilerArgs>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <!-- The other test sources are neither compiled nor checked, even if a selected file uses them. -->
+                    <arg>-implicit:none</arg>
+                    <arg>-Xplugin:ErrorProne</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+              <execution>
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs>
