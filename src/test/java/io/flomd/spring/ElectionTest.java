@@ -23,12 +23,11 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 class ElectionTest {
     private static final Duration SHORT_LEASE = Duration.ofSeconds(2);
     private static final Duration LEASE = Duration.ofSeconds(30);
+    private static final int ELECTIONS = 4;
     /**
      * The number of times that the leader is cut off from the server in each of the elections, which run concurrently.
      */
-    private static final int LOSSES = Integer.getInteger("losses", 4) / 4;
-
-    private static final int ELECTIONS = 4;
+    private static final int LOSSES = Math.max(1, Integer.getInteger("losses", ELECTIONS) / ELECTIONS);
     /**
      * The number of lock requests that the follower makes while the test checks that the leader stays the same. A value
      * of 6000 takes ten minutes.
