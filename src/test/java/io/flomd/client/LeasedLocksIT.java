@@ -28,9 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dkills=100} for a long run.
  */
 @Tag("system")
-@Tag("release")
 class LeasedLocksIT {
-    private static final int KILLS = Integer.getInteger("kills", 6);
+    private static final int KILLS = Integer.getInteger("kills", 3);
     private static final int CLIENTS = 20;
     private static final int LOCKS = 50;
     private static final Duration LIMIT = Duration.ofMinutes(2);

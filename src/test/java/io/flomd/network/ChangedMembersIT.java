@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * the timing, so a failure prints the whole history.
  */
 @Tag("system")
-@Tag("release")
 @MostlyWaits
 class ChangedMembersIT {
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  * one lock. Its history must show no violation, and grants must resume after each fault.
  */
 @Tag("system")
-@Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class ClusterFaultsIT {
     /** How often each fault happens; {@code -Dcluster.rounds=100} for a long run. */
@@ -111,6 +110,7 @@ class ClusterFaultsIT {
     }
 
     @Test
+    @Tag("release")
     void clusterKeepsGrantingLocksWhenLeaderOrFollowerIsKilled() {
         for (int i = 0; i < ROUNDS; i++) {
             kill("leader killed", nodes.leader());
@@ -126,8 +126,9 @@ class ClusterFaultsIT {
     }
 
     @Test
+    @Tag("release")
     void frozenNodeGrantsNoStaleLockWhenItResumes() {
-        for (int i = 0; i < ROUNDS; i++) {
+        for (int i = 0; i < 2 * ROUNDS; i++) {
             boolean leads = i % 2 == 0;
             String still = leads ? nodes.leader() : nodes.follower();
             long from = System.nanoTime();
@@ -179,6 +180,7 @@ class ClusterFaultsIT {
     }
 
     @Test
+    @Tag("release")
     void fencingTokensKeepIncreasingWhenAllNodesRestart() {
         for (int i = 0; i < ROUNDS; i++) {
             survive("all restarted", nodes.names(), () -> {

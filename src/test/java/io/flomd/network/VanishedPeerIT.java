@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests that a holder loses its locks when its network fails silently, so that the server never receives a FIN or RST.
  */
 @Tag("system")
-@Tag("release")
 class VanishedPeerIT {
     private static final int PORT = 28_015;
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
@@ -38,13 +37,23 @@ class VanishedPeerIT {
         assertThat(NetworkNamespaces.leftOver()).isEmpty();
     }
 
+    @Test
+    void freesLocksOfUnreachableHolderWithinTcpKeepaliveTimeout() {
+        requireLocksFreedInTime(5, 1, 3, "epoll");
+    }
+
+    @ParameterizedTest(name = "time {0} s, intvl {1} s, probes {2}, {3}")
+    @CsvSource({"2, 1, 2, epoll", "3, 2, 4, epoll", "5, 1, 3, io_uring"})
+    @Tag("release")
+    void freesLocksInTimeWithOtherTimersAndTransports(int time, int interval, int probes, String transport) {
+        requireLocksFreedInTime(time, interval, probes, transport);
+    }
+
     /**
      * Three holders for each IP version become unreachable. One of them is idle. The server sends each of the other two
      * a grant, which they can no longer acknowledge.
      */
-    @ParameterizedTest(name = "time {0} s, intvl {1} s, probes {2}, {3}")
-    @CsvSource({"5, 1, 3, epoll", "2, 1, 2, epoll", "3, 2, 4, epoll", "5, 1, 3, io_uring"})
-    void freesLocksOfUnreachableHolderWithinTcpKeepaliveTimeout(int time, int interval, int probes, String transport) {
+    private void requireLocksFreedInTime(int time, int interval, int probes, String transport) {
         if (transport.equals("io_uring")) {
             SystemRequirements.requireIoUring();
         }
@@ -101,6 +110,7 @@ class VanishedPeerIT {
      */
     @ParameterizedTest(name = "an outage of {0} ms")
     @CsvSource({"3500, true", "5500, false"})
+    @Tag("release")
     void keepsLockOnlyIfNetworkOutageIsShortEnoughForTcpKeepalive(long outageMillis, boolean survives)
             throws InterruptedException {
         Switch lan = networks.network("lan");
