@@ -1,7 +1,9 @@
 package io.flomd.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.network.Host;
 import io.flomd.network.RunningProcess;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.SystemRequirements;
@@ -12,8 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An HAProxy on loopback that distributes connections round-robin and closes idle ones. */
-final class Haproxy implements AutoCloseable {
+/** Runs HAProxy. An instance listens on loopback, distributes connections round-robin and closes idle ones. */
+public final class Haproxy implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final int port = FreePorts.one();
@@ -44,6 +46,34 @@ final class Haproxy implements AutoCloseable {
                                 .collect(Collectors.joining()));
         process = RunningProcess.start("haproxy", List.of("haproxy", "-db", "-f", config.toString()));
         await().atMost(LIMIT).until(this::leadsToAServer);
+    }
+
+    /**
+     * Starts a proxy on a simulated host, and waits until it listens. It forwards the default lock and HTTP ports to the
+     * first server that is ready. Its idle timeout is an hour, so that it does not detect a lost client for the server.
+     */
+    public static void startOn(Host host, Path folder, List<String> servers) throws IOException {
+        StringBuilder text = new StringBuilder("""
+                defaults
+                    mode tcp
+                    maxconn 200
+                    timeout connect 5s
+                    timeout client 1h
+                    timeout server 1h
+                    option redispatch
+                    option httpchk GET /actuator/health/readiness HTTP/1.1
+                    http-check send hdr Host localhost
+                """);
+        for (int port : List.of(28_015, 8080)) {
+            text.append("listen port%d\n    bind :%d\n".formatted(port, port));
+            for (String server : servers) {
+                String role = server.equals(servers.get(0)) ? "" : " backup";
+                text.append("    server %s %s:%d check port 8080%s\n".formatted(server, server, port, role));
+            }
+        }
+        Path config = Files.writeString(folder.resolve("haproxy.cfg"), text);
+        RunningProcess proxy = host.start("haproxy", "-db", "-f", config.toString());
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(host.run("ss", "-ltn")).as(proxy::text).contains(":8080"));
     }
 
     private boolean leadsToAServer() {

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A cluster of three flomd processes, each in its own network namespace with its own host name. Test clients connect
+ * A cluster of flomd processes, by default three, each in its own network namespace with its own host name. Test clients connect
  * through Unix domain sockets, which network partitions do not affect. Programs on other hosts connect over TCP.
  */
-final class ClusterNodes implements AutoCloseable {
+public final class ClusterNodes implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
     private static final int LOG_PORT = 28_016;
     private static final Pattern LEADER = Pattern.compile("\"leader\":\"(n\\d)\"");
@@ -32,11 +32,20 @@ final class ClusterNodes implements AutoCloseable {
     private final NetworkNamespaces networks = new NetworkNamespaces();
     private final Switch lan;
     private final Path root;
-    private final List<String> names = List.of("n1", "n2", "n3");
+    private final List<String> names;
+    private final Layout layout;
+    private final List<String> environment;
     private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<String, Installation> installed = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, RunningProcess> processes = new TreeMap<>();
+
+    /** How many servers there are, and whether they store their locks. */
+    public enum Layout {
+        IN_MEMORY,
+        ONE_NODE,
+        THREE_NODES
+    }
 
     /**
      * The build and the settings with which a node is started.
@@ -60,7 +69,15 @@ final class ClusterNodes implements AutoCloseable {
      * select that build.
      */
     ClusterNodes(Path root, List<String> build, String... settings) {
+        this(root, Layout.THREE_NODES, List.of(), build, settings);
+    }
+
+    /** Creates servers in any layout. {@code environment} holds their additional variables as {@code NAME=VALUE}. */
+    public ClusterNodes(Path root, Layout layout, List<String> environment, List<String> build, String... settings) {
         this.root = root;
+        this.layout = layout;
+        this.environment = environment;
+        names = layout == Layout.THREE_NODES ? List.of("n1", "n2", "n3") : List.of("n1");
         lan = networks.network("lan");
         for (String name : names) {
             hosts.put(name, networks.host(name));
@@ -94,7 +111,7 @@ final class ClusterNodes implements AutoCloseable {
         return root.resolve("hosts");
     }
 
-    private String address(String name) {
+    public String address(String name) {
         return addresses.get(name);
     }
 
@@ -105,20 +122,35 @@ final class ClusterNodes implements AutoCloseable {
         plug(name, "10.77.0.1" + name.substring(1));
     }
 
-    List<String> names() {
+    public List<String> names() {
         return names;
     }
 
     /** Returns the names of all nodes except the given ones. */
-    List<String> others(String... than) {
+    public List<String> others(String... than) {
         return names.stream().filter(name -> !List.of(than).contains(name)).toList();
     }
 
     /** Creates an additional host from which every node can be reached. */
     Host clientHost() {
-        Host host = networks.host("clients");
-        host.plug(lan, "eth0", "10.77.0.9/24");
+        return addHost("clients", "10.77.0.9");
+    }
+
+    /** Creates an additional host with an address in the nodes' network, 10.77.0.0/24. */
+    public Host addHost(String name, String address) {
+        Host host = networks.host(name);
+        host.plug(lan, "eth0", address + "/24");
         return host;
+    }
+
+    /** Returns the host of a node. */
+    public Host host(String name) {
+        return hosts.get(name);
+    }
+
+    /** Makes the switch silently drop all frames from and to a host. */
+    public void isolate(Host host) {
+        lan.setForwarding(host, "eth0", false);
     }
 
     /** Returns the addresses of all nodes as a comma-separated list for clients, with the given node first. */
@@ -129,7 +161,7 @@ final class ClusterNodes implements AutoCloseable {
     }
 
     /** Returns a node's data directory. */
-    Path directory(String name) {
+    public Path directory(String name) {
         return root.resolve(name);
     }
 
@@ -143,10 +175,12 @@ final class ClusterNodes implements AutoCloseable {
         installed.put(name, new Installation(build, List.of(settings)));
     }
 
-    void start(String name) {
+    public void start(String name) {
         String members =
                 names.stream().map(member -> member + "=" + logAddress(member)).collect(Collectors.joining(","));
-        List<String> command = new ArrayList<>(List.of(
+        List<String> command = new ArrayList<>(List.of("env"));
+        command.addAll(environment);
+        command.addAll(List.of(
                 Jvm.program(),
                 "-Xmx128m",
                 "-XX:+UseSerialGC",
@@ -157,24 +191,34 @@ final class ClusterNodes implements AutoCloseable {
         command.addAll(List.of(
                 "--flom.daemon.unicast-address=" + address(name),
                 "--flom.daemon.socket-name=" + socket(name),
-                "--flom.discovery.enabled=false",
+                "--flom.discovery.enabled=false"));
+if (layout != Layout.IN_MEMORY) {
+command.addAll(List.of(
                 "--flom.cluster.members=" + members,
                 "--flom.cluster.node=" + name,
                 "--flom.cluster.secret=correct horse battery",
                 "--flom.cluster.data-directory=" + directory(name)));
+}
         command.addAll(installation.settings());
         processes.put(name, hosts.get(name).start(command.toArray(new String[0])));
     }
 
-    void awaitReady(String name) {
+    public void awaitReady(String name) {
         try {
             await(name + " to take clients")
                     .atMost(START_LIMIT)
                     .pollInterval(Duration.ofMillis(300))
-                    .until(() -> READY.matcher(report(name)).find());
+                    .until(() -> isReady(name));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(name + " takes no clients: " + report(name) + "\n" + log(name), e);
         }
+    }
+
+    private boolean isReady(String name) {
+        String report = report(name);
+        return layout == Layout.IN_MEMORY
+                ? ask(name, "/actuator/health/readiness").contains("\"UP\"")
+                : READY.matcher(report).find();
     }
 
     /** Returns a node's cluster status as JSON, or an empty string if it does not respond. */
@@ -187,7 +231,7 @@ final class ClusterNodes implements AutoCloseable {
     }
 
     /** Sends an HTTP request to a node without a timeout, and returns the response body. */
-    String curl(String name, String path, String... options) {
+    public String curl(String name, String path, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 "ip", "netns", "exec", hosts.get(name).namespace(), "curl", "-s", "http://127.0.0.1:8080" + path));
         command.addAll(List.of(options));
@@ -216,7 +260,7 @@ final class ClusterNodes implements AutoCloseable {
      * Returns a node's text listing of holders and waiters, including the header line. The list is empty if the node
      * does not respond.
      */
-    List<String> locks(String name) {
+    public List<String> locks(String name) {
         return ask(name, "/locks", "-HAccept: text/plain")
                 .lines()
                 .map(line -> line.replaceAll(" +", " "))
@@ -233,7 +277,7 @@ final class ClusterNodes implements AutoCloseable {
     }
 
     /** Waits until a node reports a leader, and returns the leader's name. */
-    String leader() {
+    public String leader() {
         String[] found = new String[1];
         await("a leader")
                 .atMost(START_LIMIT)
@@ -250,18 +294,18 @@ final class ClusterNodes implements AutoCloseable {
         return found[0];
     }
 
-    String follower() {
+    public String follower() {
         return others(leader()).get(0);
     }
 
     /** Kills a node with SIGKILL. */
-    void kill(String name) {
+    public void kill(String name) {
         signal(name, "KILL");
         processes.get(name).awaitEnd(Duration.ofSeconds(10));
     }
 
     /** Suspends a node with SIGSTOP until {@link #thaw} is called. */
-    void freeze(String name) {
+    public void freeze(String name) {
         signal(name, "STOP");
     }
 
@@ -270,7 +314,7 @@ final class ClusterNodes implements AutoCloseable {
     }
 
     /** Stops a node with SIGTERM, and returns its exit status. */
-    int stop(String name) {
+    public int stop(String name) {
         signal(name, "TERM");
         return awaitEnd(name);
     }
@@ -290,7 +334,7 @@ final class ClusterNodes implements AutoCloseable {
     }
 
     /** Drops all packets from one node to another. The opposite direction is not affected. */
-    void cut(String from, String to) {
+    public void cut(String from, String to) {
         hosts.get(from).run("ip", "route", "add", "blackhole", address(to) + "/32");
     }
 
@@ -315,7 +359,7 @@ final class ClusterNodes implements AutoCloseable {
     }
 
     /** Returns what a node has logged since its last start. */
-    String log(String name) {
+    public String log(String name) {
         return processes.get(name).text();
     }
 

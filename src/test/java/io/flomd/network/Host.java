@@ -89,6 +89,14 @@ public final class Host {
         return process;
     }
 
+    /** Sends a signal, such as {@code STOP}, to every process on this host, including those that have detached. */
+    public void signalAll(String signal) {
+        List<String> command = new ArrayList<>(List.of("kill", "-" + signal));
+        Commands.run(List.of("ip", "netns", "pids", namespace)).lines().forEach(command::add);
+        // The command fails if a process has exited in the meantime, but it still signals the others.
+        Commands.attempt(command);
+    }
+
     private List<String> inside(String... command) {
         List<String> whole = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
         whole.addAll(Arrays.asList(command));

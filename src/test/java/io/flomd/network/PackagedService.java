@@ -20,7 +20,10 @@ import org.springframework.util.FileSystemUtils;
  * build.
  */
 public final class PackagedService {
-    private static final Path JAR = Path.of("target", "flomd.jar").toAbsolutePath();
+    /** The folder of the jars under test. The option {@code -Djars=FOLDER} selects another build. */
+    public static final Path JARS = Path.of(System.getProperty("jars", "target")).toAbsolutePath();
+
+    private static final Path JAR = JARS.resolve("flomd.jar");
     private static final Path FOLDER = Path.of("target", "installed-for-tests").toAbsolutePath();
     private static final Path MADE_OF = FOLDER.resolve("made-of");
 

@@ -1,0 +1,106 @@
+package io.flomd.network.matrix;
+
+
+import io.flomd.client.Haproxy;
+import io.flomd.network.ClusterNodes;
+import io.flomd.network.ClusterNodes.Layout;
+import io.flomd.network.Host;
+import io.flomd.network.PackagedService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The servers, the proxy and the client hosts of one cell. Only the holders use the proxy. Their successors connect
+ * directly, and to another node if there is one.
+ */
+final class Deployment implements AutoCloseable {
+    static final String CLIENT_TOKEN = "client-token-of-the-matrix";
+    private static final String OPERATOR_TOKEN = "operator-token-of-the-matrix";
+    private static final String PROXY_ADDRESS = "10.77.0.22";
+
+    final ClusterNodes nodes;
+    final Host holderHost;
+    final Host successorHost;
+
+    /** The node that the holders try first. */
+    final String holderNode;
+
+    private final Host proxyHost;
+    private final Cell cell;
+    private final Path folder;
+
+    Deployment(Cell cell, Path folder, Programs programs) {
+        this.cell = cell;
+        this.folder = folder;
+        nodes = new ClusterNodes(
+                folder,
+                cell.layout(),
+                List.of("LD_PRELOAD=" + programs.hangingDisk(), "HANGING_DISK=" + hangingDiskLink()),
+                PackagedService.arguments(),
+                "--server.address=0.0.0.0",
+                "--flom.admin.token-directory=",
+                "--flom.admin.client-token=" + CLIENT_TOKEN,
+                "--flom.admin.operator-token=" + OPERATOR_TOKEN);
+        holderHost = nodes.addHost("holders", "10.77.0.20");
+        successorHost = nodes.addHost("next", "10.77.0.21");
+        proxyHost = nodes.addHost("proxy", PROXY_ADDRESS);
+        if (cell.layout() == Layout.THREE_NODES) {
+            holderNode = cell.fault().target == Fault.Target.LEADER ? nodes.leader() : nodes.follower();
+        } else {
+            holderNode = nodes.names().get(0);
+        }
+    }
+
+    List<String> holderServers() {
+        return cell.proxied() ? List.of(PROXY_ADDRESS) : allServers();
+    }
+
+    List<String> successorServers() {
+        List<String> all = allServers();
+        return all.size() == 1 ? all : all.subList(1, all.size());
+    }
+
+    private List<String> allServers() {
+        return Stream.concat(Stream.of(holderNode), nodes.others(holderNode).stream()).map(nodes::address).toList();
+    }
+
+    void startProxy() throws IOException {
+        Haproxy.startOn(proxyHost, folder, allServers());
+    }
+
+    /** Kills the proxy and starts a new one, as a service manager would. */
+    void replaceProxy() throws IOException {
+        proxyHost.signalAll("KILL");
+        startProxy();
+    }
+
+    void revoke(String token) {
+        nodes.curl(holderNode, "/api/v1/locks/" + token + "?reason=test", "-m30", "-XDELETE",
+                "-HAuthorization: Bearer " + OPERATOR_TOKEN);
+    }
+
+    void hangDisk(String node) throws IOException {
+        Files.createSymbolicLink(hangingDiskLink(), nodes.directory(node).toRealPath());
+    }
+
+    private Path hangingDiskLink() {
+        return folder.resolve("hanging-disk");
+    }
+
+    /** Lets frozen clients and a hanging disk continue. All other faults are permanent. */
+    void resume() throws IOException {
+        holderHost.signalAll("CONT");
+        Files.deleteIfExists(hangingDiskLink());
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (nodes) {
+            holderHost.signalAll("KILL");
+            successorHost.signalAll("KILL");
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.flomd.network.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.network.Host;
+import io.flomd.network.RunningProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A client process that runs one job under a lock. Ten times per second, the job appends the time in epoch milliseconds
+ * and its fencing token to a file. Once a file with the suffix {@code .finish} exists, the job appends {@code done} and
+ * returns. It gives up after ten minutes.
+ */
+final class Job {
+    static final Duration START_LIMIT = Duration.ofMinutes(3);
+    private static final Pattern STEP = Pattern.compile("(\\d+) (\\d+)\n");
+
+    private final Host host;
+    private final Path file;
+    private final String[] command;
+    private RunningProcess process;
+    private long launchedMillis = System.currentTimeMillis();
+
+    Job(Host host, List<String> client, Path file) throws IOException {
+        this.host = host;
+        this.file = Files.createFile(file);
+        command = Stream.concat(client.stream(), Stream.of(file.toString())).toArray(String[]::new);
+        process = host.start(command);
+    }
+
+    /** Starts the client again if it has exited without running its job, and was started at least this long ago. */
+    void retryAfter(Duration interval) {
+        long now = System.currentTimeMillis();
+        if (hasExited() && !hasStarted() && now - launchedMillis >= interval.toMillis()) {
+            launchedMillis = now;
+            process = host.start(command);
+        }
+    }
+
+    /** Tells the job to finish after its next step. */
+    void finish() throws IOException {
+        Files.writeString(Path.of(file + ".finish"), "");
+    }
+
+    boolean hasStarted() {
+        return file.toFile().length() > 0;
+    }
+
+    boolean hasExited() {
+        return !process.isAlive();
+    }
+
+    /** Waits until the job runs, and returns its fencing token. */
+    String awaitToken() {
+        await("the start of " + file).atMost(START_LIMIT).pollDelay(Duration.ZERO).until(() -> hasStarted() || hasExited());
+        Matcher step = STEP.matcher(written());
+        assertThat(step.find()).as(this::output).isTrue();
+        return step.group(2);
+    }
+
+    Trace trace() {
+        OptionalInt status = hasExited() ? OptionalInt.of(process.awaitEnd(START_LIMIT)) : OptionalInt.empty();
+        String text = written();
+        List<Long> steps = STEP.matcher(text).results().map(step -> Long.valueOf(step.group(1))).toList();
+        return new Trace(steps, text.endsWith("done\n"), status);
+    }
+
+    /** Returns what the client has printed, to explain a failure. */
+    String output() {
+        return file.getFileName() + ": " + process.text();
+    }
+
+    private String written() {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.flomd.network.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.network.Jvm;
+import io.flomd.network.PackagedService;
+import io.flomd.network.RunningProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compiles the programs of the matrix against the jars under test, and builds their command lines. */
+final class Programs {
+    private static final Path SOURCES = Path.of("src/clients/tests/programs");
+    private static final Pattern CRONTAB_LINE = Pattern.compile("(?m)^0 3 \\* \\* \\* +flom (.+) -- nightly$");
+    private static final Pattern SPRING_LIBRARY = Pattern.compile(
+            "(spring-(aop|beans|context|core|expression|boot|boot-autoconfigure)"
+                    + "|commons-logging|jspecify|slf4j-api|micrometer-(commons|observation))-\\d.*");
+
+    private final Path folder;
+    private final String classPath;
+    private final String crontabOptions;
+
+    Programs(Path folder) throws IOException {
+        this.folder = folder;
+        Matcher line = CRONTAB_LINE.matcher(Files.readString(Path.of("README.md")));
+        assertThat(line.find()).as("README.md has a crontab line").isTrue();
+        crontabOptions = line.group(1);
+        try (Stream<Path> libraries = Files.list(PackagedService.jar().resolveSibling("lib"))) {
+            classPath = Stream.concat(
+                            Stream.of(folder, built("flomd-client.jar"), built("flomd-spring-boot-starter.jar")),
+                            libraries.filter(jar -> SPRING_LIBRARY.matcher(jar.getFileName().toString()).matches()))
+                    .map(Path::toString)
+                    .collect(Collectors.joining(":"));
+        }
+        compile(Jvm.program() + "c", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", classPath, "-d", folder.toString(),
+                source("Worker.java"), source("SpringWorker.java"));
+        compile("gcc", "-shared", "-fPIC", "-o", hangingDisk().toString(), "src/test/c/hanging-disk.c");
+    }
+
+    private static void compile(String... command) {
+        try (RunningProcess compiler = RunningProcess.start(command[0], List.of(command))) {
+            assertThat(compiler.awaitEnd(Job.START_LIMIT)).as(compiler::text).isZero();
+        }
+    }
+
+    /** Returns the shared library that lets a server's disk hang. */
+    Path hangingDisk() {
+        return folder.resolve("hanging-disk.so");
+    }
+
+    /** Returns the command with which a client runs a job under its lock. {@link Job} appends the last argument. */
+    List<String> command(Client client, List<String> servers) {
+        String lock = client.lock();
+        return switch (client) {
+            case FLOM -> flom(servers, "-r " + lock);
+            case FLOM_LEASE -> flom(servers, "--lease -r " + lock);
+            case CRONTAB -> flom(servers, crontabOptions);
+            case JAVA -> java(servers, "Worker", lock);
+            case SPRING -> java(servers, "SpringWorker", lock);
+            case PYTHON -> overHttp(servers, "python3", "worker.py", lock);
+            case NODE -> overHttp(servers, "node", "worker.mjs", lock);
+        };
+    }
+
+    /** Returns the command that runs a job under flom with these options, which are separated by spaces. */
+    List<String> flom(List<String> servers, String options) {
+        List<String> command = new ArrayList<>(List.of(
+                "env", "FLOM_JAR=" + built("flom.jar"), "JAVA_HOME=" + System.getProperty("java.home")));
+        command.add(built("../src/main/scripts/flom").toString());
+        command.addAll(List.of("-a", String.join(",", servers)));
+        command.addAll(List.of(options.split(" ", -1)));
+        command.addAll(List.of("--", "bash", source("worker.sh")));
+        return command;
+    }
+
+    private List<String> java(List<String> servers, String main, String lock) {
+        List<String> command = new ArrayList<>(List.of(Jvm.program(), "-Xmx64m"));
+        command.addAll(Jvm.SHORT_LIVED);
+        command.addAll(List.of("-cp", classPath, main, String.join(",", servers), lock));
+        return command;
+    }
+
+    private static List<String> overHttp(List<String> servers, String interpreter, String program, String lock) {
+        String urls = servers.stream().map(server -> "http://" + server + ":8080").collect(Collectors.joining(","));
+        return List.of("env", "-i", "PATH=" + System.getenv("PATH"), "PYTHONPATH=src/clients/python/src",
+                "PYTHONDONTWRITEBYTECODE=1", "FLOM_URL=" + urls, "FLOM_TOKEN=" + Deployment.CLIENT_TOKEN,
+                interpreter, source(program), lock);
+    }
+
+    private static Path built(String name) {
+        return PackagedService.JARS.resolve(name);
+    }
+
+    private static String source(String name) {
+        return SOURCES.resolve(name).toString();
+    }
+}

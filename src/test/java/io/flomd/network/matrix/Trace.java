@@ -1,0 +1,39 @@
+package io.flomd.network.matrix;
+
+
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+
+/**
+ * What a job wrote and how its client exited.
+ *
+ * @param steps the times at which the job worked, in epoch milliseconds
+ * @param done whether the job completed its work
+ * @param status the exit status, or empty if the client is still running
+ */
+record Trace(List<Long> steps, boolean done, OptionalInt status) {
+    boolean ran() {
+        return !steps.isEmpty();
+    }
+
+    long first() {
+        return steps.get(0);
+    }
+
+    long last() {
+        return steps.get(steps.size() - 1);
+    }
+
+    boolean reportedSuccess() {
+        return status.equals(OptionalInt.of(0));
+    }
+
+    /** Describes the job with times that are relative to the fault. */
+    String describe(long faultMillis) {
+        String work = ran()
+                ? String.format(Locale.ROOT, "%.1f to %.1f s", (first() - faultMillis) / 1e3, (last() - faultMillis) / 1e3)
+                : "no work";
+        return work + (status.isPresent() ? ", status " + status.getAsInt() : ", no exit");
+    }
+}
