@@ -92,7 +92,7 @@ public final class Host {
     /** Sends a signal, such as {@code STOP}, to every process on this host, including those that have detached. */
     public void signalAll(String signal) {
         List<String> command = new ArrayList<>(List.of("kill", "-" + signal));
-        Commands.run(List.of("ip", "netns", "pids", namespace)).lines().forEach(command::add);
+        Commands.attempt(List.of("ip", "netns", "pids", namespace)).output().lines().filter(line -> line.matches("\\d+")).forEach(command::add);
         // The command fails if a process has exited in the meantime, but it still signals the others.
         Commands.attempt(command);
     }
@@ -104,6 +104,7 @@ public final class Host {
     }
 
     void killProcesses() {
+        signalAll("KILL");
         synchronized (processes) {
             processes.forEach(RunningProcess::close);
             processes.clear();

@@ -98,9 +98,6 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (nodes) {
-            holderHost.signalAll("KILL");
-            successorHost.signalAll("KILL");
-        }
+        nodes.close();
     }
 }
