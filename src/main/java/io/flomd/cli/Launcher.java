@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * file descriptor that the script specifies. If one side is killed, the other reads end-of-file. The script sends:
  *
  * <ul>
- *   <li>{@code pid PID}: the command has started
+ *   <li>{@code pid PID [GUARD]}: the command has started; {@code GUARD} is the process id of the script's guard
  *   <li>{@code signal NAME}: the script received a signal
  *   <li>{@value #SIGNAL_TO_ALL} {@code NAME}: the script's guard, a helper process, received the signal too, so it was
  *       sent to the whole process group or systemd unit
@@ -61,6 +61,7 @@ final class Launcher implements Runnable, StartedCommand {
     private boolean started;
     private boolean unable;
     private long command;
+    private long guard;
     /**
      * The start time of the command's process, used to detect a reused process id. Null if the process exited before it
      * could be read.
@@ -288,7 +289,7 @@ final class Launcher implements Runnable, StartedCommand {
     private void accept(String line) {
         String[] words = line.split(" ", -1);
         switch (words[0]) {
-            case "pid" -> onStart(Long.parseLong(words[1]));
+            case "pid" -> onStart(Long.parseLong(words[1]), words.length > 2 ? Long.parseLong(words[2]) : 0);
             case "signal" -> onSignal(words[1], false);
             case SIGNAL_TO_ALL -> onSignal(words[1], true);
             case "end" -> onEnd(Integer.parseInt(words[1]), words.length > 2 ? Integer.parseInt(words[2]) : -1);
@@ -297,7 +298,15 @@ final class Launcher implements Runnable, StartedCommand {
         }
     }
 
-    private synchronized void onStart(long pid) {
+    /**
+     * Returns the id of the script's process that terminates the command if this JVM is killed, or 0 if it is unknown.
+     */
+    synchronized long guard() {
+        return guard;
+    }
+
+    private synchronized void onStart(long pid, long guardPid) {
+        guard = guardPid;
         command = pid;
         // Check that the process is a child of the script, because the command may have exited and its process id may
         // have been reused.

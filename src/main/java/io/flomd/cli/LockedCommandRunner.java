@@ -172,16 +172,18 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Waits for the command to exit. If there is no launcher script and the command must not outlive the lock, a
-     * {@link KillWatcher} runs during the wait. It terminates the command if this JVM is killed.
+     * Waits for the command to exit. If the command must not outlive the lock, a {@link KillWatcher} runs during the
+     * wait. It terminates the command if this JVM is killed.
      */
     private int await(StartedCommand process) throws InterruptedException {
-        if (launcher != null || !settings.terminatesOnLoss() || process.await(UNWATCHED_MILLIS)) {
+        if (!settings.terminatesOnLoss() || process.await(UNWATCHED_MILLIS)) {
             return process.await();
         }
         Optional<ProcessHandle> handle = process.handle();
-        KillWatcher watcher =
-                handle.isEmpty() ? null : KillWatcher.start(handle.get().pid(), mark, settings.termination());
+        KillWatcher watcher = handle.isEmpty()
+                ? null
+                : KillWatcher.start(
+                        handle.get().pid(), mark, settings.termination(), launcher == null ? 0 : launcher.guard());
         try {
             return process.await();
         } finally {
@@ -194,6 +196,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     @Override
     public synchronized void accept(LockLoss loss) {
         lossReported |= !hasExited && tree != null;
+        Duration timeToStop = lock == null ? null : lock.timeToStop().orElse(null);
+        if (tree != null && timeToStop != null && settings.terminatesOnLoss()) {
+            tree.killWithin(timeToStop);
+        }
         terminate("flom: the lock on resource '" + settings.resourceName() + "' is lost: " + loss.detail() + "; "
                 + (settings.terminatesOnLoss() ? "terminating the command" : "the command continues without it"));
     }

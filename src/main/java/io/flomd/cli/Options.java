@@ -235,7 +235,7 @@ final class Options {
     static final Option.Int HEARTBEAT = add(own(OptionGroup.NETWORK, "heartbeat")
             .key(FlomConfKey.HEARTBEAT)
             .byDefault("20s")
-            .integer(Argument.TIME, "The interval between heartbeats; 0 disables them."));
+            .integer(Argument.TIME, "The longest interval between heartbeats; 0 disables them."));
     static final Option.Text TLS_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-certificate")
             .key(FlomConfKey.TLS_CERTIFICATE)
             .text(

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -45,6 +46,12 @@ final class ProcessTree {
     private @Nullable StartedCommand command;
     /** The command's own process; null if it is not known yet, or exited before it was queried. */
     private @Nullable ProcessHandle root;
+
+    /**
+     * When the grace period ends at the latest, as a value of {@link System#nanoTime()}; null if only
+     * {@code --kill-after} limits it.
+     */
+    private volatile @Nullable Long killByNanos;
 
     static String newMark(long flom) {
         return flom + "." + Long.toHexString(System.nanoTime());
@@ -147,6 +154,16 @@ final class ProcessTree {
                 : signalUntilEnd(null, termination.killAfterMillis()) || kill();
     }
 
+    /** Ends the grace period of a current or later termination after this time at the latest. */
+    void killWithin(Duration time) {
+        killByNanos = System.nanoTime() + time.toNanos();
+    }
+
+    private boolean isKillDue() {
+        Long due = killByNanos;
+        return due != null && System.nanoTime() - due >= 0;
+    }
+
     private boolean kill() {
         return signalUntilEnd("KILL", KILL_LIMIT_MILLIS);
     }
@@ -160,7 +177,7 @@ final class ProcessTree {
         List<ProcessHandle> alive = signalOthers(name, signalled);
         // Start the timer after the first search for processes, which may itself take longer than the timeout.
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
-        while (!alive.isEmpty() && System.nanoTime() < deadlineNanos) {
+        while (!alive.isEmpty() && System.nanoTime() < deadlineNanos && ("KILL".equals(name) || !isKillDue())) {
             pause();
             alive = signalOthers(name, signalled);
         }

@@ -323,9 +323,10 @@ public record ClientSettings(
         }
 
         /**
-         * Sets the interval between heartbeats to flomd while a lock is held or awaited. Heartbeats keep proxies from
-         * closing an idle connection, and a server that does not answer one within about ten seconds counts as failed.
-         * Zero disables them. The default is 20 seconds.
+         * Sets the longest interval between heartbeats to flomd while a lock is held or awaited. The client sends at
+         * least three per session timeout, which is 30 seconds unless the server announces less. Zero disables
+         * heartbeats, so a holder may then still be working when a server that it cannot reach releases its lock. The
+         * default is 20 seconds.
          */
         public Builder heartbeat(Duration time) {
             heartbeat = time;

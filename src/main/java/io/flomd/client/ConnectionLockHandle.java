@@ -57,6 +57,11 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
+    public @Nullable Long stopByNanos() {
+        return connection.stopByNanos();
+    }
+
+    @Override
     public @Nullable LockLoss noticedLoss() {
         FlomMessage.Ping notice = partLost == null ? null : partLost.getNow(null);
         ConnectionEnd end = connection.end();

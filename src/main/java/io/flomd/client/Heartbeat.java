@@ -1,7 +1,6 @@
 package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,10 +13,13 @@ import java.util.concurrent.TimeUnit;
  * <p>Each client has one heartbeat thread, which runs only while there are such connections. Thread-safe.
  */
 final class Heartbeat implements Runnable {
-    /** How long the server may take to answer a heartbeat, unless {@link ClientSettings#answerTimeout} is shorter. */
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(8);
+    /**
+     * The longest time between two checks. It must be small compared with the shortest session timeout, which is two
+     * seconds.
+     */
+    private static final long MAX_CHECK_NANOS = 100_000_000;
 
-    /** Number of checks per heartbeat interval. */
+    /** Minimum number of checks per heartbeat interval. */
     private static final int CHECKS = 10;
 
     private final ConnectionPool pool;
@@ -25,6 +27,10 @@ final class Heartbeat implements Runnable {
     private final long quietNanos;
     private final long answerNanos;
     private final long intervalNanos;
+
+    /** How long the thread waits for a connection to be used before it exits. */
+    private final long idleNanos;
+
     private final CountDownLatch closed = new CountDownLatch(1);
 
     @GuardedBy("this")
@@ -34,11 +40,13 @@ final class Heartbeat implements Runnable {
         this.pool = pool;
         this.sleep = sleep;
         long beatNanos = Times.nanos(settings.heartbeat());
-        intervalNanos = beatNanos / CHECKS;
+        idleNanos = beatNanos / CHECKS;
+        intervalNanos = Math.min(idleNanos, MAX_CHECK_NANOS);
         // The thread checks the connections only periodically. Subtract one check interval, so that a heartbeat is
         // never sent late.
         quietNanos = beatNanos - intervalNanos;
-        answerNanos = Math.min(Times.nanos(ANSWER_LIMIT), Times.nanos(settings.answerTimeout()));
+        // Allow some extra time, so that an unanswered request reports its own timeout before its connection ends.
+        answerNanos = Times.nanos(settings.answerTimeout()) + beatNanos / CHECKS;
     }
 
     synchronized void watch() {
@@ -59,16 +67,25 @@ final class Heartbeat implements Runnable {
 
     /** Waits for the next check and returns the connections in use. An empty list tells the thread to exit. */
     private List<Connection> next() {
-        boolean over;
-        try {
-            over = closed.await(intervalNanos, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException neverInterrupted) {
-            over = true;
+        long beginNanos = System.nanoTime();
+        while (true) {
+            boolean over = awaitCheck();
+            synchronized (this) {
+                List<Connection> all = over ? List.of() : pool.inUse();
+                if (over || !all.isEmpty() || System.nanoTime() - beginNanos >= idleNanos) {
+                    running = !all.isEmpty();
+                    return all;
+                }
+            }
         }
-        synchronized (this) {
-            List<Connection> all = over ? List.of() : pool.inUse();
-            running = !all.isEmpty();
-            return all;
+    }
+
+    /** Waits for the next check, and returns whether the client was closed. */
+    private boolean awaitCheck() {
+        try {
+            return closed.await(intervalNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException neverInterrupted) {
+            return true;
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -223,6 +224,21 @@ public final class HeldLock implements AutoCloseable {
     /** Returns how the lock was lost, or null if it was not lost. */
     public @Nullable LockLoss loss() {
         return state.loss();
+    }
+
+    /**
+     * Returns the time within which the work must stop, after the lock was lost because the client lost contact with
+     * its server. No server releases the lock for silence during that time. A server that has restarted without its
+     * data, or that has seen the connection close, may grant it sooner.
+     *
+     * @return zero if the time has passed; empty if the lock is not lost, if the server reported the loss, or if the
+     *     client sends no heartbeats
+     */
+    public Optional<Duration> timeToStop() {
+        Long stopByNanos = loss() == null ? null : handle.stopByNanos();
+        return stopByNanos == null
+                ? Optional.empty()
+                : Optional.of(Duration.ofNanos(Math.max(0, stopByNanos - System.nanoTime())));
     }
 
     /**

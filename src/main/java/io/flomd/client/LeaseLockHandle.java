@@ -314,6 +314,11 @@ final class LeaseLockHandle implements LockHandle {
     }
 
     @Override
+    public @Nullable Long stopByNanos() {
+        return lease.stopByNanos();
+    }
+
+    @Override
     public @Nullable LockLoss noticedLoss() {
         // Check the expiry here too: after the process was suspended, the caller may run before the expiry thread.
         lease.loseIfUnconfirmed();

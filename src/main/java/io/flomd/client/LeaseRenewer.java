@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * responsible for promptly reporting that the lease or a lock has expired.
  */
 final class LeaseRenewer {
-    private static final int RENEWALS_IN_TTL = 3;
+
     /** Renewal intervals vary randomly by up to this fraction, so that many clients do not renew at the same time. */
     private static final double JITTER = 0.1;
 
@@ -196,6 +196,11 @@ final class LeaseRenewer {
         connection.onLeaseAnswer(answer -> lease.onAnswer(connection, answer));
         connection.onEnd(end -> changes.announce());
         for (String old : manager.abandoned()) {
+            if (old.equals(lease.secret)) {
+                // The lease was lost while this thread was connecting. Its holders may still be stopping, so it must
+                // not be revoked yet.
+                return;
+            }
             rpc.ask(connection, old, 0L, rpc.limit(connection));
             manager.forget(old);
         }
@@ -306,7 +311,7 @@ final class LeaseRenewer {
 
     private long intervalNanos() {
         double jitter = 1 + JITTER * ThreadLocalRandom.current().nextDouble(-1, 1);
-        return (long) (Times.nanos(manager.ttl) * jitter / RENEWALS_IN_TTL);
+        return (long) (new SessionTimeout(Times.nanos(manager.ttl)).heartbeatNanos() * jitter);
     }
 
     /**

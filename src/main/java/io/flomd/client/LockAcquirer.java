@@ -330,6 +330,9 @@ final class LockAcquirer {
             throw closedException();
         }
         active.add(connection);
+        if (!settings.heartbeat().isZero()) {
+            connection.enableHeartbeats();
+        }
         heartbeat.watch();
     }
 

@@ -29,6 +29,12 @@ interface LockHandle {
     LockLoss noticedLoss();
 
     /**
+     * Returns the end of {@link HeldLock#timeToStop} as a value of {@link System#nanoTime()}, or null if there is none.
+     */
+    @Nullable
+    Long stopByNanos();
+
+    /**
      * Releases the lock.
      *
      * @param rollback whether the value of a transactional sequence is returned for reuse

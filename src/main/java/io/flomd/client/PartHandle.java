@@ -23,6 +23,11 @@ record PartHandle(HeldLock whole, LockHandle ofWhole, ResourceName name) impleme
     }
 
     @Override
+    public @Nullable Long stopByNanos() {
+        return ofWhole.stopByNanos();
+    }
+
+    @Override
     public @Nullable LockLoss noticedLoss() {
         return ofWhole.noticedLoss();
     }

@@ -8,6 +8,7 @@ import io.flomd.wire.OptionAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +121,15 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     @Override
     public boolean isConfirmedSince(long momentNanos) {
         return locks.stream().allMatch(HeldLock::isHeld);
+    }
+
+    @Override
+    public @Nullable Long stopByNanos() {
+        return locks.stream()
+                .map(lock -> lock.handle.stopByNanos())
+                .filter(Objects::nonNull)
+                .reduce(ClientLease::earlier)
+                .orElse(null);
     }
 
     @Override

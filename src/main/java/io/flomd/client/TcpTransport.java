@@ -93,6 +93,11 @@ record TcpTransport(
     }
 
     @Override
+    public String localAddress() {
+        return text(socket.getLocalAddress().getHostAddress(), socket.getLocalPort());
+    }
+
+    @Override
     public int read(byte[] buffer) throws IOException {
         return stream.getInputStream().read(buffer);
     }

@@ -21,6 +21,11 @@ interface Transport {
 
     String server();
 
+    /** Returns the address and port of this end of a TCP connection; null for other transports. */
+    default @Nullable String localAddress() {
+        return null;
+    }
+
     /** Returns the names in the server's certificate; null without TLS. */
     default @Nullable PeerNames peer() {
         return null;

@@ -2,6 +2,7 @@ package io.flomd.server;
 
 import java.net.SocketAddress;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations that a {@link Conversation} needs from its network connection. Only the conversation's thread calls
@@ -50,4 +51,14 @@ interface ClientLink {
     default void startTimeout() {}
 
     default void cancelTimeout() {}
+
+    /**
+     * Called once if the client promises to send heartbeats while it holds or awaits a lock.
+     *
+     * @param clientAddress the address and port of the client's socket, as the client sees them
+     * @return the silence after which the transport closes the connection, or null if it never does
+     */
+    default @Nullable Duration expectHeartbeats(String clientAddress) {
+        return null;
+    }
 }

@@ -3,6 +3,7 @@ package io.flomd.server;
 import io.flomd.observability.ClientLog;
 import io.flomd.server.ServerListener.Loss;
 import io.flomd.server.ServerListener.Violation;
+import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -10,6 +11,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +50,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // the results of closing and scheduling are not needed
 final class FlomConnection extends ChannelInboundHandlerAdapter implements ClientLink {
     private static final Logger LOG = LoggerFactory.getLogger(FlomConnection.class);
+    private static final Pattern ZONE = Pattern.compile("%[^]]*");
     /** Buffer for copying bytes from Netty to the parser. Each event loop has one. */
     private static final FastThreadLocal<byte[]> SCRATCH = new FastThreadLocal<>() {
         @Override
@@ -147,6 +152,10 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
             process(Conversation::onDrain);
             return;
         }
+        if (event instanceof IdleStateEvent) {
+            onSilence();
+            return;
+        }
         if (event instanceof ChannelInputShutdownEvent || event == SslCloseCompletionEvent.SUCCESS) {
             process(Conversation::onInputEnd);
         }
@@ -199,6 +208,32 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
                     "{} has stopped reading; closing its connection and releasing its locks: its receive buffer has been full for {} s");
         }
         channel.close();
+    }
+
+    /**
+     * On a direct connection, TCP keepalive watches the client's host, so a suspended client keeps its locks. Behind a
+     * proxy, it sees only the proxy, and the heartbeats are the only sign of life.
+     */
+    @Override
+    public Duration expectHeartbeats(String clientAddress) {
+        Duration timeout = server.settings.keepalive().detectionTime();
+        if (!withoutZone(clientAddress).equals(withoutZone(info.peerAddress()))) {
+            channel.pipeline().addFirst(new IdleStateHandler(timeout.toMillis(), 0, 0, TimeUnit.MILLISECONDS));
+        }
+        return timeout;
+    }
+
+    /** Removes the zone of an IPv6 address, because each host has its own name for it. */
+    private static String withoutZone(String address) {
+        return ZONE.matcher(address).replaceFirst("");
+    }
+
+    /** A client sends no heartbeats on a connection that is idle in its pool, so such a connection stays open. */
+    private void onSilence() {
+        SessionId session = conversation().sessionId();
+        if (server.conversations.engine().query(table -> table.holdsOrWaits(session))) {
+            onVanished();
+        }
     }
 
     private void onVanished() {

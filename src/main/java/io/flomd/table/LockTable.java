@@ -334,6 +334,12 @@ public final class LockTable {
         return resources.isEmpty() && sessions.isEmpty();
     }
 
+    /** Whether the session holds a lock or waits for one. */
+    public boolean holdsOrWaits(SessionId id) {
+        Session session = sessions.get(id);
+        return session != null && (session.locks() > 0 || session.hasCompounds());
+    }
+
     /** Returns a page of the table contents. The cost depends on the page, not on the size of the table. */
     public LockPage view(ViewQuery query) {
         return PageBuilder.page(this, query);

@@ -54,6 +54,8 @@ public sealed interface FlomMessage {
      * @param lease null if the request does not belong to a lease
      * @param task see {@link TaskName}; null if missing or invalid
      * @param options null if there are none. The quantity of a set is ignored unless options are present
+     * @param from the local address and port of the client's socket, with which the client asks for the session timeout
+     *     and promises heartbeats; null if missing
      */
     record LockRequest(
             @Nullable String peerId,
@@ -68,11 +70,44 @@ public sealed interface FlomMessage {
             @Nullable String traceparent,
             @Nullable LeaseRequestAttributes lease,
             @Nullable String task,
-            @Nullable OptionAttributes options)
+            @Nullable OptionAttributes options,
+            @Nullable String from)
             implements FlomMessage {
         public LockRequest {
             traceparent = Traceparent.orNull(traceparent);
             task = TaskName.orNull(task);
+        }
+
+        /** Creates a request that does not ask for the session timeout. */
+        public LockRequest(
+                @Nullable String peerId,
+                String name,
+                int mode,
+                boolean mayWait,
+                int quantity,
+                boolean mayCreate,
+                int lifespanMillis,
+                boolean tokenWanted,
+                @Nullable String process,
+                @Nullable String traceparent,
+                @Nullable LeaseRequestAttributes lease,
+                @Nullable String task,
+                @Nullable OptionAttributes options) {
+            this(
+                    peerId,
+                    name,
+                    mode,
+                    mayWait,
+                    quantity,
+                    mayCreate,
+                    lifespanMillis,
+                    tokenWanted,
+                    process,
+                    traceparent,
+                    lease,
+                    task,
+                    options,
+                    null);
         }
 
         /** Creates a request without extensions other than {@code tokenWanted}. */
@@ -171,6 +206,25 @@ public sealed interface FlomMessage {
                     lease == null ? null : lease.present(),
                     task,
                     null);
+        }
+
+        /** Returns a copy that asks for the session timeout. */
+        public LockRequest sentFrom(String address) {
+            return new LockRequest(
+                    peerId,
+                    name,
+                    mode,
+                    mayWait,
+                    quantity,
+                    mayCreate,
+                    lifespanMillis,
+                    tokenWanted,
+                    process,
+                    traceparent,
+                    lease,
+                    task,
+                    options,
+                    address);
         }
     }
 
@@ -279,10 +333,11 @@ public sealed interface FlomMessage {
 
     /**
      * ping_8 (server to client) or ping_16 (client to server): defined, but not used by the original programs. flomd
-     * sends ping_8 to tell a client that has no lease why it has lost a lock. This is safe because the original clients
-     * ignore the message.
+     * sends ping_8 to tell a client that has no lease why it has lost a lock, and to announce the session timeout. This
+     * is safe because the original clients ignore the message.
      *
-     * @param loss kind and reason of the loss; null if missing
+     * @param loss kind and reason of the loss, or the {@linkplain LeaseReplyAttributes#SESSION session timeout}; null
+     *     if missing
      * @param name bytes of the lost lock's name, each as one character; null if missing
      */
     record Ping(

@@ -51,4 +51,7 @@ public record LeaseReplyAttributes(
 
     /** Refused because a value is not allowed. The request had no effect. */
     public static final String BAD_VALUE = "bad-value";
+
+    /** Announces, as {@code leftMillis}, for how long the server keeps the locks of a silent connection. */
+    public static final String SESSION = "session";
 }

@@ -32,6 +32,7 @@ enum MarkupName {
     TOKEN,
     PROCESS,
     TASK,
+    FROM,
     HOLDER,
     TRACEPARENT,
     PRIORITY,

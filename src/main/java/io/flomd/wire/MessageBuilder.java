@@ -202,7 +202,8 @@ final class MessageBuilder {
                 isExtended
                         ? new OptionAttributes(
                                 exact(PRIORITY), text(GROUP), text(ELEMENT), text(REASON), exact(WAITED), compound)
-                        : null);
+                        : null,
+                text(MarkupName.FROM));
     }
 
     /** Returns the lease attributes, or null if the request has neither a lease secret nor a request number. */

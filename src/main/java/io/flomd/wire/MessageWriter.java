@@ -173,6 +173,7 @@ public final class MessageWriter {
         if (compound != null) {
             compound(sink, compound);
         }
+        putUnlessNull(sink, MarkupName.FROM.attribute, request.from());
         sink.put(CLOSE);
     }
 

@@ -73,7 +73,7 @@ class KilledFlomIT {
     private static List<ProcessHandle> watchers(Process flom) {
         return flom.descendants()
                 .filter(process -> process.info().arguments().stream()
-                        .anyMatch(words -> List.of(words).contains("flom-watcher")))
+                        .anyMatch(words -> List.of(words).contains("lock-watcher")))
                 .toList();
     }
 
@@ -160,6 +160,25 @@ class KilledFlomIT {
             assertTerminated(family);
         }
         await().atMost(LIMIT).until(() -> server.view().resources().isEmpty());
+    }
+
+    @Test
+    void terminatesCommandWhenEveryProcessNamedFlomOrJavaIsKilled() throws Exception {
+        Process flom = new FlomScript(dir, server.address().getPort())
+                .start("flom -r foo --kill-after=4000ms -- sh " + family());
+        List<Long> family = awaitFamily();
+        awaitWatcher(flom);
+        List<String> named = Stream.concat(Stream.of(flom.toHandle()), flom.descendants())
+                .filter(process -> !family.contains(process.pid()))
+                .filter(process -> process.info().commandLine().orElse("").matches("(?s).*(flom|java).*"))
+                .map(process -> Long.toString(process.pid()))
+                .toList();
+        assertThat(named).as("the script, its guard and the JVM").hasSizeGreaterThanOrEqualTo(3);
+        // Stop the processes first, so that none of them can react to the death of another.
+        new ProcessBuilder("sh", "-c", "kill -STOP $0; kill -KILL $0", String.join(" ", named))
+                .start()
+                .waitFor();
+        assertTerminated(family);
     }
 
     @Test

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.TcpRelay;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

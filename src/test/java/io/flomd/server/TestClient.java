@@ -142,6 +142,10 @@ public final class TestClient implements AutoCloseable {
         }
     }
 
+    public int localPort() {
+        return socket.getLocalPort();
+    }
+
     @Override
     public void close() {
         try {

@@ -1,4 +1,4 @@
-package io.flomd.raft;
+package io.flomd.testing;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * A TCP proxy between two loopback ports that can break its connections, or drop their data while leaving them open.
  */
-final class TcpRelay implements AutoCloseable {
+public final class TcpRelay implements AutoCloseable {
     private final ServerSocket entrance;
     private final int to;
     private final List<Link> links = new CopyOnWriteArrayList<>();
@@ -22,7 +22,7 @@ final class TcpRelay implements AutoCloseable {
      * @param from port for clients
      * @param to port of the server
      */
-    TcpRelay(int from, int to) throws IOException {
+    public TcpRelay(int from, int to) throws IOException {
         this.entrance = new ServerSocket(from, 50, InetAddress.getLoopbackAddress());
         this.to = to;
         run(this::accept);
@@ -32,12 +32,25 @@ final class TcpRelay implements AutoCloseable {
      * Silently drops all further data on the current connections, as if the server's host had crashed. New connections
      * work.
      */
-    void loseConnections() {
+    public void loseConnections() {
         links.forEach(link -> link.isLost = true);
     }
 
+    /** Silently drops all further data from the server. The server still receives data and sees a connection close. */
+    public void loseAnswers() {
+        links.forEach(link -> link.losesAnswers = true);
+    }
+
+    public void stopAccepting() throws IOException {
+        entrance.close();
+    }
+
+    public int port() {
+        return entrance.getLocalPort();
+    }
+
     /** Closes all connections, dropping data in transit. */
-    void breakConnections() {
+    public void breakConnections() {
         for (Link link : links) {
             links.remove(link);
             try {
@@ -90,6 +103,7 @@ final class TcpRelay implements AutoCloseable {
         final Socket caller;
         final Socket called;
         volatile boolean isLost;
+        volatile boolean losesAnswers;
 
         Link(Socket caller, Socket called) {
             this.caller = caller;
@@ -97,11 +111,12 @@ final class TcpRelay implements AutoCloseable {
         }
 
         void carry(Socket from, Socket to) throws IOException {
-            try (InputStream in = from.getInputStream();
-                    OutputStream out = to.getOutputStream()) {
+            try {
+                InputStream in = from.getInputStream();
+                OutputStream out = to.getOutputStream();
                 byte[] bytes = new byte[8192];
                 for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
-                    if (!isLost) {
+                    if (!isLost && !(losesAnswers && from.equals(called))) {
                         out.write(bytes, 0, count);
                     }
                 }

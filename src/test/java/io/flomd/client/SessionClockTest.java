@@ -1,0 +1,66 @@
+package io.flomd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SessionClockTest {
+    /** The monotonic clock overflows during each test. */
+    private static final long START = Long.MAX_VALUE - 1_000;
+
+    private final SessionClock clock = new SessionClock(START);
+
+    private static long at(long millis) {
+        return START + millis * 1_000_000;
+    }
+
+    /** Checks the clock periodically from this time on, and returns when it reports the expiry. */
+    private long expiryFrom(long millis) {
+        long now = millis;
+        while (!clock.checkExpired(at(now))) {
+            now += 100;
+        }
+        return now;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "120000, 24000, 29000",
+        "30000, 24000, 29000",
+        "8000, 6400, 7200",
+        "2000, 1600, 1800",
+        "0, 24000, 29000",
+        "-1, 24000, 29000",
+        "9223372036854775807, 24000, 29000"
+    })
+    void givesUpAndStopsBeforeTheServerTimeout(long announced, long lost, long stopped) {
+        clock.onServerTimeout(announced);
+        assertThat(expiryFrom(0)).isEqualTo(lost);
+        assertThat(clock.stopByNanos()).isEqualTo(at(stopped));
+    }
+
+    @Test
+    void countsFromTheSendingOfAHeartbeatThatWasAnsweredLate() {
+        for (long now = 0; now < 23_000; now += 100) {
+            assertThat(clock.checkExpired(at(now))).isFalse();
+            assertThat(clock.isHeartbeatDue(at(now))).isEqualTo(now >= 10_000);
+        }
+        clock.onConfirmed(at(10_000));
+        assertThat(expiryFrom(23_000)).isEqualTo(34_000);
+    }
+
+    @Test
+    void keepsTheSessionWhenTheServerAnswersAfterASuspension() {
+        assertThat(clock.checkExpired(at(600_000))).isFalse();
+        clock.onConfirmed(at(600_000));
+        assertThat(expiryFrom(600_000)).isEqualTo(624_000);
+    }
+
+    @Test
+    void leavesNoTimeToStopWhenTheServerIsSilentAfterASuspension() {
+        assertThat(expiryFrom(600_000)).isEqualTo(610_000);
+        assertThat(clock.stopByNanos()).isEqualTo(at(29_000));
+    }
+}
