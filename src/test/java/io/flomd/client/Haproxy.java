@@ -49,8 +49,9 @@ public final class Haproxy implements AutoCloseable {
     }
 
     /**
-     * Starts a proxy on a simulated host, and waits until it listens. It forwards the default lock and HTTP ports to the
-     * first server that is ready. Its idle timeout is an hour, so that it does not detect a lost client for the server.
+     * Starts a proxy on a simulated host, and waits until it listens. It forwards the default lock and HTTP ports to
+     * the first server that is ready. Its idle timeout is an hour, so that it does not detect a lost client for the
+     * server.
      */
     public static void startOn(Host host, Path folder, List<String> servers) throws IOException {
         StringBuilder text = new StringBuilder("""
@@ -73,7 +74,9 @@ public final class Haproxy implements AutoCloseable {
         }
         Path config = Files.writeString(folder.resolve("haproxy.cfg"), text);
         RunningProcess proxy = host.start("haproxy", "-db", "-f", config.toString());
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(host.run("ss", "-ltn")).as(proxy::text).contains(":8080"));
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(host.run("ss", "-ltn")).as(proxy::text).contains(":8080"));
     }
 
     private boolean leadsToAServer() {

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * A cluster of flomd processes, by default three, each in its own network namespace with its own host name. Test clients connect
- * through Unix domain sockets, which network partitions do not affect. Programs on other hosts connect over TCP.
+ * A cluster of flomd processes, by default three, each in its own network namespace with its own host name. Test
+ * clients connect through Unix domain sockets, which network partitions do not affect. Programs on other hosts connect
+ * over TCP.
  */
 public final class ClusterNodes implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(10);
@@ -192,13 +193,13 @@ public final class ClusterNodes implements AutoCloseable {
                 "--flom.daemon.unicast-address=" + address(name),
                 "--flom.daemon.socket-name=" + socket(name),
                 "--flom.discovery.enabled=false"));
-if (layout != Layout.IN_MEMORY) {
-command.addAll(List.of(
-                "--flom.cluster.members=" + members,
-                "--flom.cluster.node=" + name,
-                "--flom.cluster.secret=correct horse battery",
-                "--flom.cluster.data-directory=" + directory(name)));
-}
+        if (layout != Layout.IN_MEMORY) {
+            command.addAll(List.of(
+                    "--flom.cluster.members=" + members,
+                    "--flom.cluster.node=" + name,
+                    "--flom.cluster.secret=correct horse battery",
+                    "--flom.cluster.data-directory=" + directory(name)));
+        }
         command.addAll(installation.settings());
         processes.put(name, hosts.get(name).start(command.toArray(new String[0])));
     }

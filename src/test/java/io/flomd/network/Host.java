@@ -92,7 +92,11 @@ public final class Host {
     /** Sends a signal, such as {@code STOP}, to every process on this host, including those that have detached. */
     public void signalAll(String signal) {
         List<String> command = new ArrayList<>(List.of("kill", "-" + signal));
-        Commands.attempt(List.of("ip", "netns", "pids", namespace)).output().lines().filter(line -> line.matches("\\d+")).forEach(command::add);
+        Commands.attempt(List.of("ip", "netns", "pids", namespace))
+                .output()
+                .lines()
+                .filter(line -> line.matches("\\d+"))
+                .forEach(command::add);
         // The command fails if a process has exited in the meantime, but it still signals the others.
         Commands.attempt(command);
     }

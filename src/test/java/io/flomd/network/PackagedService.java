@@ -21,7 +21,8 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class PackagedService {
     /** The folder of the jars under test. The option {@code -Djars=FOLDER} selects another build. */
-    public static final Path JARS = Path.of(System.getProperty("jars", "target")).toAbsolutePath();
+    public static final Path JARS =
+            Path.of(System.getProperty("jars", "target")).toAbsolutePath();
 
     private static final Path JAR = JARS.resolve("flomd.jar");
     private static final Path FOLDER = Path.of("target", "installed-for-tests").toAbsolutePath();

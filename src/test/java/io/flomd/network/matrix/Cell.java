@@ -1,6 +1,5 @@
 package io.flomd.network.matrix;
 
-
 import io.flomd.network.ClusterNodes.Layout;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,14 @@
 package io.flomd.network.matrix;
 
-
-
 /** The clients that share each fault. All of them use their default timers. */
 enum Client {
-    FLOM, FLOM_LEASE, CRONTAB, JAVA, SPRING, PYTHON, NODE;
+    FLOM,
+    FLOM_LEASE,
+    CRONTAB,
+    JAVA,
+    SPRING,
+    PYTHON,
+    NODE;
 
     boolean hasLease() {
         return this != FLOM && this != JAVA;

@@ -1,6 +1,5 @@
 package io.flomd.network.matrix;
 
-
 import io.flomd.client.Haproxy;
 import io.flomd.network.ClusterNodes;
 import io.flomd.network.ClusterNodes.Layout;
@@ -64,7 +63,9 @@ final class Deployment implements AutoCloseable {
     }
 
     private List<String> allServers() {
-        return Stream.concat(Stream.of(holderNode), nodes.others(holderNode).stream()).map(nodes::address).toList();
+        return Stream.concat(Stream.of(holderNode), nodes.others(holderNode).stream())
+                .map(nodes::address)
+                .toList();
     }
 
     void startProxy() throws IOException {
@@ -78,7 +79,11 @@ final class Deployment implements AutoCloseable {
     }
 
     void revoke(String token) {
-        nodes.curl(holderNode, "/api/v1/locks/" + token + "?reason=test", "-m30", "-XDELETE",
+        nodes.curl(
+                holderNode,
+                "/api/v1/locks/" + token + "?reason=test",
+                "-m30",
+                "-XDELETE",
                 "-HAuthorization: Bearer " + OPERATOR_TOKEN);
     }
 

@@ -1,6 +1,5 @@
 package io.flomd.network.matrix;
 
-
 import io.flomd.network.ClusterNodes.Layout;
 import java.util.Optional;
 import java.util.Set;
@@ -12,13 +11,17 @@ final class Exemptions {
     /** A defect of the product, and the rules that it may break. */
     record Defect(String cause, Set<Violation> violations) {}
 
-    /** Returns why two jobs may overlap. The bound is the time within which guarantees.md says that the holder stops. */
+    /**
+     * Returns why two jobs may overlap. The bound is the time within which guarantees.md says that the holder stops.
+     */
     static Optional<String> fencing(Cell cell, Client client) {
         return switch (cell.fault()) {
-            case CLIENT_FROZEN -> when(client.hasLease() || cell.proxied(), "A frozen job cannot stop until it resumes.");
+            case CLIENT_FROZEN ->
+                when(client.hasLease() || cell.proxied(), "A frozen job cannot stop until it resumes.");
             case REVOCATION -> Optional.of("A revocation does not wait for the holder.");
             case PROXY_DIES -> when(!client.hasLease(), "The server cannot tell a dead proxy from a dead client.");
-            case FOLLOWER_STOPPED, LEADER_STOPPED -> when(!client.hasLease(), "A node releases the locks of the connections that it closes.");
+            case FOLLOWER_STOPPED, LEADER_STOPPED ->
+                when(!client.hasLease(), "A node releases the locks of the connections that it closes.");
             case SERVER_RESTARTS -> when(cell.layout() == Layout.IN_MEMORY, "The server has forgotten the holder.");
             default -> Optional.empty();
         };
@@ -27,12 +30,16 @@ final class Exemptions {
     /** Returns the cell's known defect. A cell that no longer shows it fails, so that the entry is removed. */
     static Optional<Defect> defect(Cell cell) {
         return switch (cell.fault()) {
-            case LEADER_DISK_HANGS -> Optional.of(new Defect(
-                    "A leader whose disk hangs stays in office, so the healthy nodes drop their clients.",
-                    Set.of(Violation.LOST_LOCK)));
-            case SERVER_RESTARTS -> when(cell.layout() == Layout.IN_MEMORY, new Defect(
-                    "An in-memory server forgets keep times, so the scheduled job runs again.",
-                    Set.of(Violation.RAN_TWICE)));
+            case LEADER_DISK_HANGS ->
+                Optional.of(new Defect(
+                        "A leader whose disk hangs stays in office, so the healthy nodes drop their clients.",
+                        Set.of(Violation.LOST_LOCK)));
+            case SERVER_RESTARTS ->
+                when(
+                        cell.layout() == Layout.IN_MEMORY,
+                        new Defect(
+                                "An in-memory server forgets keep times, so the scheduled job runs again.",
+                                Set.of(Violation.RAN_TWICE)));
             default -> Optional.empty();
         };
     }

@@ -25,7 +25,10 @@ final class FailureTable {
                 .dropWhile(line -> !line.equals("## Failures"))
                 .dropWhile(line -> !line.startsWith("|"))
                 .takeWhile(line -> line.startsWith("|"))
-                .map(line -> Arrays.stream(line.split("\\|", -1)).skip(1).map(String::strip).toList())
+                .map(line -> Arrays.stream(line.split("\\|", -1))
+                        .skip(1)
+                        .map(String::strip)
+                        .toList())
                 .toList();
     }
 
@@ -37,9 +40,16 @@ final class FailureTable {
             case REVOCATION -> read("revokes", cell, client);
             case PROXY_DIES -> read("proxy dies", cell, client);
             case FOLLOWER_STOPPED, LEADER_STOPPED -> read("node is stopped", cell, client);
-            case SERVER_RESTARTS -> read(cell.layout() == Layout.IN_MEMORY ? "server restarts" : "node is killed", cell, client);
-            case FOLLOWER_KILLED, FOLLOWER_FROZEN, FOLLOWER_LOSES_POWER, FOLLOWER_MUTED,
-                    LEADER_KILLED, LEADER_FROZEN, LEADER_LOSES_POWER, LEADER_MUTED -> read("node is killed", cell, client);
+            case SERVER_RESTARTS ->
+                read(cell.layout() == Layout.IN_MEMORY ? "server restarts" : "node is killed", cell, client);
+            case FOLLOWER_KILLED,
+                    FOLLOWER_FROZEN,
+                    FOLLOWER_LOSES_POWER,
+                    FOLLOWER_MUTED,
+                    LEADER_KILLED,
+                    LEADER_FROZEN,
+                    LEADER_LOSES_POWER,
+                    LEADER_MUTED -> read("node is killed", cell, client);
             case FOLLOWER_DISK_HANGS, LEADER_DISK_HANGS -> Promise.UNAFFECTED;
         };
     }
@@ -50,7 +60,9 @@ final class FailureTable {
         List<List<String>> found = rows.stream()
                 .filter(row -> row.get(0).contains(failure) && row.get(1).matches(session))
                 .toList();
-        assertThat(found).as("the rows of guarantees.md for '%s' and '%s'", failure, session).hasSize(1);
+        assertThat(found)
+                .as("the rows of guarantees.md for '%s' and '%s'", failure, session)
+                .hasSize(1);
         List<String> row = found.get(0);
         if (row.get(2).equals("keeps its lock")) {
             return Promise.UNAFFECTED;
@@ -64,7 +76,9 @@ final class FailureTable {
 
     private static long millis(String text, Client client) {
         Matcher figure = SECONDS.matcher(text);
-        assertThat(figure.matches()).as("'%s' in guarantees.md is a time such as '29 s'", text).isTrue();
+        assertThat(figure.matches())
+                .as("'%s' in guarantees.md is a time such as '29 s'", text)
+                .isTrue();
         return 1_000 * Long.parseLong(figure.group(client.polls() && figure.group(2) != null ? 2 : 1));
     }
 }

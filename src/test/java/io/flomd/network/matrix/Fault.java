@@ -1,6 +1,5 @@
 package io.flomd.network.matrix;
 
-
 import io.flomd.network.ClusterNodes;
 import java.io.IOException;
 import java.util.List;
@@ -28,7 +27,14 @@ enum Fault {
     LEADER_DISK_HANGS(Target.OTHER_NODE);
 
     /** What a fault strikes. Except for {@code OTHER_NODE}, a server is the one to which the holders are connected. */
-    enum Target { CLIENT, PROXY, ONLY_SERVER, FOLLOWER, LEADER, OTHER_NODE }
+    enum Target {
+        CLIENT,
+        PROXY,
+        ONLY_SERVER,
+        FOLLOWER,
+        LEADER,
+        OTHER_NODE
+    }
 
     final Target target;
 
@@ -48,8 +54,10 @@ enum Fault {
             }
             case CLIENT_FROZEN -> site.holderHost.signalAll("STOP");
             case CLIENT_UNPLUGGED -> nodes.isolate(site.holderHost);
-            case CLIENT_MUTED -> site.holderHost.run("nft",
-                    "add table ip fault; add chain ip fault out { type filter hook output priority 0; policy drop; }");
+            case CLIENT_MUTED ->
+                site.holderHost.run(
+                        "nft",
+                        "add table ip fault; add chain ip fault out { type filter hook output priority 0; policy drop; }");
             case REVOCATION -> holders.forEach(job -> site.revoke(job.awaitToken()));
             case PROXY_DIES -> site.replaceProxy();
             case SERVER_RESTARTS -> {
@@ -64,7 +72,8 @@ enum Fault {
             }
             case FOLLOWER_MUTED, LEADER_MUTED -> nodes.others(node).forEach(other -> nodes.cut(node, other));
             case FOLLOWER_STOPPED, LEADER_STOPPED -> nodes.stop(node);
-            case FOLLOWER_DISK_HANGS -> site.hangDisk(nodes.others(node, nodes.leader()).get(0));
+            case FOLLOWER_DISK_HANGS ->
+                site.hangDisk(nodes.others(node, nodes.leader()).get(0));
             case LEADER_DISK_HANGS -> site.hangDisk(nodes.leader());
         }
     }

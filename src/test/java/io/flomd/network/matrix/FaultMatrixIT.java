@@ -23,9 +23,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Checks the table of failures in guarantees.md against the jobs of real clients. testing.md lists the options. */
 @Tag("system")
 class FaultMatrixIT {
-    private static final String FIXED_PART = String.join("|",
-            "three-nodes/direct/follower-loses-power/holding",
-            "in-memory/direct/client-killed/holding");
+    private static final String FIXED_PART = String.join(
+            "|", "three-nodes/direct/follower-loses-power/holding", "in-memory/direct/client-killed/holding");
 
     private static final String SELECTION = System.getProperty("matrix", FIXED_PART);
     private static final int ROUNDS = Integer.getInteger("matrix.rounds", 1);
@@ -37,15 +36,21 @@ class FaultMatrixIT {
     @TestFactory
     @Execution(ExecutionMode.CONCURRENT)
     Stream<DynamicTest> jobsBehaveAsPromisedAfterFault(@TempDir Path root) throws IOException {
-        SystemRequirements.requireNamespaces("ip", "bridge", "ss", "sysctl", "nft", "curl", "haproxy", "gcc", "python3", "node");
+        SystemRequirements.requireNamespaces(
+                "ip", "bridge", "ss", "sysctl", "nft", "curl", "haproxy", "gcc", "python3", "node");
         Pattern selection = Pattern.compile(SELECTION.equals("all") ? ".*" : SELECTION);
-        List<Cell> cells = Cell.all().stream().filter(cell -> selection.matcher(cell.name()).find()).toList();
+        List<Cell> cells = Cell.all().stream()
+                .filter(cell -> selection.matcher(cell.name()).find())
+                .toList();
         assertThat(cells).as("the cells that match -Dmatrix=%s", SELECTION).isNotEmpty();
         assertThat(ROUNDS).as("-Dmatrix.rounds").isPositive();
         Programs programs = new Programs(Files.createDirectory(root.resolve("programs")));
-        return IntStream.range(0, ROUNDS).boxed().flatMap(round -> cells.stream()
-                .map(cell -> DynamicTest.dynamicTest(
-                        cell.name(), () -> run(cell, SEED + round, programs, Files.createTempDirectory(root, "")))));
+        return IntStream.range(0, ROUNDS)
+                .boxed()
+                .flatMap(round -> cells.stream()
+                        .map(cell -> DynamicTest.dynamicTest(
+                                cell.name(),
+                                () -> run(cell, SEED + round, programs, Files.createTempDirectory(root, "")))));
     }
 
     private void run(Cell cell, long seed, Programs programs, Path folder) throws IOException {

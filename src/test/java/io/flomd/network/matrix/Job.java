@@ -62,7 +62,10 @@ final class Job {
 
     /** Waits until the job runs, and returns its fencing token. */
     String awaitToken() {
-        await("the start of " + file).atMost(START_LIMIT).pollDelay(Duration.ZERO).until(() -> hasStarted() || hasExited());
+        await("the start of " + file)
+                .atMost(START_LIMIT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> hasStarted() || hasExited());
         Matcher step = STEP.matcher(written());
         assertThat(step.find()).as(this::output).isTrue();
         return step.group(2);
@@ -71,7 +74,10 @@ final class Job {
     Trace trace() {
         OptionalInt status = hasExited() ? OptionalInt.of(process.awaitEnd(START_LIMIT)) : OptionalInt.empty();
         String text = written();
-        List<Long> steps = STEP.matcher(text).results().map(step -> Long.valueOf(step.group(1))).toList();
+        List<Long> steps = STEP.matcher(text)
+                .results()
+                .map(step -> Long.valueOf(step.group(1)))
+                .toList();
         return new Trace(steps, text.endsWith("done\n"), status);
     }
 

@@ -1,6 +1,5 @@
 package io.flomd.network.matrix;
 
-
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -64,7 +63,8 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
             if (!holder.reportedSuccess()) {
                 found.add(Violation.LOST_LOCK);
             }
-        } else if (holder.last() > stopFrom + promise.stopMillis() + SLACK_MILLIS && (overlaps || !wasStillWaiting(holder))) {
+        } else if (holder.last() > stopFrom + promise.stopMillis() + SLACK_MILLIS
+                && (overlaps || !wasStillWaiting(holder))) {
             found.add(Violation.STOPPED_LATE);
         }
         return found;

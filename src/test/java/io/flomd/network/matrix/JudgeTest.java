@@ -25,7 +25,8 @@ class JudgeTest {
     @Test
     void allowsSlackForTimesButNoMore() {
         assertThat(SAFE.queued(lostAt(34_000), completed(50_000L))).isEmpty();
-        assertThat(SAFE.queued(lostAt(34_001), completed(50_001L))).containsExactly(Violation.STOPPED_LATE, Violation.RESUMED_LATE);
+        assertThat(SAFE.queued(lostAt(34_001), completed(50_001L)))
+                .containsExactly(Violation.STOPPED_LATE, Violation.RESUMED_LATE);
     }
 
     @Test
@@ -68,4 +69,3 @@ class JudgeTest {
         assertThat(SAFE.scheduled(SKIPPED, SKIPPED, false)).containsExactly(Violation.SKIPPED_SILENTLY);
     }
 }
-

@@ -1,7 +1,5 @@
 package io.flomd.network.matrix;
 
-
-
 /** What the holders are doing when the fault strikes. */
 enum Moment {
     /** The jobs are running. The window covers a whole heartbeat interval. */

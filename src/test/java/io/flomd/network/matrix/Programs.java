@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 final class Programs {
     private static final Path SOURCES = Path.of("src/clients/tests/programs");
     private static final Pattern CRONTAB_LINE = Pattern.compile("(?m)^0 3 \\* \\* \\* +flom (.+) -- nightly$");
-    private static final Pattern SPRING_LIBRARY = Pattern.compile(
-            "(spring-(aop|beans|context|core|expression|boot|boot-autoconfigure)"
+    private static final Pattern SPRING_LIBRARY =
+            Pattern.compile("(spring-(aop|beans|context|core|expression|boot|boot-autoconfigure)"
                     + "|commons-logging|jspecify|slf4j-api|micrometer-(commons|observation))-\\d.*");
 
     private final Path folder;
@@ -35,12 +35,22 @@ final class Programs {
         try (Stream<Path> libraries = Files.list(PackagedService.jar().resolveSibling("lib"))) {
             classPath = Stream.concat(
                             Stream.of(folder, built("flomd-client.jar"), built("flomd-spring-boot-starter.jar")),
-                            libraries.filter(jar -> SPRING_LIBRARY.matcher(jar.getFileName().toString()).matches()))
+                            libraries.filter(jar -> SPRING_LIBRARY
+                                    .matcher(jar.getFileName().toString())
+                                    .matches()))
                     .map(Path::toString)
                     .collect(Collectors.joining(":"));
         }
-        compile(Jvm.program() + "c", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", classPath, "-d", folder.toString(),
-                source("Worker.java"), source("SpringWorker.java"));
+        compile(
+                Jvm.program() + "c",
+                "-J-XX:TieredStopAtLevel=1",
+                "-proc:none",
+                "-cp",
+                classPath,
+                "-d",
+                folder.toString(),
+                source("Worker.java"),
+                source("SpringWorker.java"));
         compile("gcc", "-shared", "-fPIC", "-o", hangingDisk().toString(), "src/test/c/hanging-disk.c");
     }
 
@@ -71,8 +81,8 @@ final class Programs {
 
     /** Returns the command that runs a job under flom with these options, which are separated by spaces. */
     List<String> flom(List<String> servers, String options) {
-        List<String> command = new ArrayList<>(List.of(
-                "env", "FLOM_JAR=" + built("flom.jar"), "JAVA_HOME=" + System.getProperty("java.home")));
+        List<String> command = new ArrayList<>(
+                List.of("env", "FLOM_JAR=" + built("flom.jar"), "JAVA_HOME=" + System.getProperty("java.home")));
         command.add(built("../src/main/scripts/flom").toString());
         command.addAll(List.of("-a", String.join(",", servers)));
         command.addAll(List.of(options.split(" ", -1)));
@@ -88,10 +98,19 @@ final class Programs {
     }
 
     private static List<String> overHttp(List<String> servers, String interpreter, String program, String lock) {
-        String urls = servers.stream().map(server -> "http://" + server + ":8080").collect(Collectors.joining(","));
-        return List.of("env", "-i", "PATH=" + System.getenv("PATH"), "PYTHONPATH=src/clients/python/src",
-                "PYTHONDONTWRITEBYTECODE=1", "FLOM_URL=" + urls, "FLOM_TOKEN=" + Deployment.CLIENT_TOKEN,
-                interpreter, source(program), lock);
+        String urls =
+                servers.stream().map(server -> "http://" + server + ":8080").collect(Collectors.joining(","));
+        return List.of(
+                "env",
+                "-i",
+                "PATH=" + System.getenv("PATH"),
+                "PYTHONPATH=src/clients/python/src",
+                "PYTHONDONTWRITEBYTECODE=1",
+                "FLOM_URL=" + urls,
+                "FLOM_TOKEN=" + Deployment.CLIENT_TOKEN,
+                interpreter,
+                source(program),
+                lock);
     }
 
     private static Path built(String name) {

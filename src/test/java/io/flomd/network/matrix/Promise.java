@@ -1,7 +1,5 @@
 package io.flomd.network.matrix;
 
-
-
 /**
  * What the manual promises one client after a failure.
  *

@@ -1,6 +1,5 @@
 package io.flomd.network.matrix;
 
-
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
@@ -32,7 +31,8 @@ record Trace(List<Long> steps, boolean done, OptionalInt status) {
     /** Describes the job with times that are relative to the fault. */
     String describe(long faultMillis) {
         String work = ran()
-                ? String.format(Locale.ROOT, "%.1f to %.1f s", (first() - faultMillis) / 1e3, (last() - faultMillis) / 1e3)
+                ? String.format(
+                        Locale.ROOT, "%.1f to %.1f s", (first() - faultMillis) / 1e3, (last() - faultMillis) / 1e3)
                 : "no work";
         return work + (status.isPresent() ? ", status " + status.getAsInt() : ", no exit");
     }

@@ -24,7 +24,9 @@ final class Trial {
     /** How long a frozen holder must keep its lock. This outlasts the server's keepalive detection time. */
     private static final long FROZEN_KEEP_MILLIS = 130_000;
 
-    private static final List<Client> QUEUEING = Stream.of(Client.values()).filter(client -> client != Client.CRONTAB).toList();
+    private static final List<Client> QUEUEING = Stream.of(Client.values())
+            .filter(client -> client != Client.CRONTAB)
+            .toList();
 
     private final Map<Client, Job> holders = new EnumMap<>(Client.class);
     private final Map<Client, Job> successors = new EnumMap<>(Client.class);
@@ -50,8 +52,10 @@ final class Trial {
         }
         List<Job> previous = new ArrayList<>();
         if (cell.moment() == Moment.GRANT) {
-            String locks = QUEUEING.stream().map(client -> "-r " + client.lock()).collect(Collectors.joining(" "));
-            previous.add(new Job(site.successorHost, programs.flom(site.successorServers(), locks), folder.resolve("previous")));
+            String locks =
+                    QUEUEING.stream().map(client -> "-r " + client.lock()).collect(Collectors.joining(" "));
+            previous.add(new Job(
+                    site.successorHost, programs.flom(site.successorServers(), locks), folder.resolve("previous")));
             awaitRequests(1);
         }
         for (Client client : Client.values()) {
@@ -89,7 +93,9 @@ final class Trial {
 
     void strike(Random random) throws IOException {
         long due = System.currentTimeMillis() + random.nextInt(cell.moment().windowMillis);
-        await().atMost(Job.START_LIMIT).pollInterval(Duration.ofMillis(5)).until(() -> System.currentTimeMillis() >= due);
+        await().atMost(Job.START_LIMIT)
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> System.currentTimeMillis() >= due);
         cell.fault().strike(site, List.copyOf(holders.values()));
         struck = System.currentTimeMillis();
         stopFrom = struck;
@@ -113,14 +119,16 @@ final class Trial {
             stopFrom = System.currentTimeMillis();
         }
         // The slack is doubled, so that a holder that is overdue has time to show it.
-        promises.forEach((client, promise) -> watchUntil(
-                stopFrom + promise.stopMillis() + 2 * Judge.SLACK_MILLIS, holders.get(client)::hasExited));
+        promises.forEach((client, promise) ->
+                watchUntil(stopFrom + promise.stopMillis() + 2 * Judge.SLACK_MILLIS, holders.get(client)::hasExited));
         for (Job holder : holders.values()) {
             holder.finish();
         }
         successors.get(Client.CRONTAB).retryAfter(Duration.ZERO);
-        watchUntil(System.currentTimeMillis() + KEEP_MILLIS, () -> jobs().allMatch(Job::hasExited)
-                && QUEUEING.stream().map(successors::get).allMatch(Job::hasStarted));
+        watchUntil(
+                System.currentTimeMillis() + KEEP_MILLIS,
+                () -> jobs().allMatch(Job::hasExited)
+                        && QUEUEING.stream().map(successors::get).allMatch(Job::hasStarted));
     }
 
     /** Waits for a condition or a deadline. Meanwhile, successors that have given up try again. */
@@ -129,7 +137,8 @@ final class Trial {
             if (condition.call() || System.currentTimeMillis() > deadline) {
                 return true;
             }
-            successors.forEach((client, next) -> next.retryAfter(Duration.ofSeconds(client == Client.CRONTAB ? 10 : 1)));
+            successors.forEach(
+                    (client, next) -> next.retryAfter(Duration.ofSeconds(client == Client.CRONTAB ? 10 : 1)));
             return false;
         });
     }
@@ -148,14 +157,20 @@ final class Trial {
     String describe(Client client) {
         Trace holder = holders.get(client).trace();
         Trace next = successors.get(client).trace();
-        return "  %-10s holder: %s; next: %s; overlap: %d ms %s %s".formatted(
-                Cell.word(client), holder.describe(struck), next.describe(struck), Judge.overlap(holder, next),
-                violations(client), Exemptions.fencing(cell, client).orElse(""));
+        return "  %-10s holder: %s; next: %s; overlap: %d ms %s %s"
+                .formatted(
+                        Cell.word(client),
+                        holder.describe(struck),
+                        next.describe(struck),
+                        Judge.overlap(holder, next),
+                        violations(client),
+                        Exemptions.fencing(cell, client).orElse(""));
     }
 
     /** Returns what the clients and the servers have printed. */
     String output() {
-        return Stream.concat(jobs().map(Job::output), site.nodes.names().stream().map(site.nodes::log))
+        return Stream.concat(
+                        jobs().map(Job::output), site.nodes.names().stream().map(site.nodes::log))
                 .collect(Collectors.joining("\n"));
     }
 

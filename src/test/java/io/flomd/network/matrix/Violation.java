@@ -1,7 +1,5 @@
 package io.flomd.network.matrix;
 
-
-
 /** The ways in which a holder and its successor can break the rules. */
 enum Violation {
     /** Both jobs ran at the same time, although the manual does not ask for fencing. */
