@@ -96,13 +96,14 @@ final class Trial {
         await().atMost(Job.START_LIMIT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> System.currentTimeMillis() >= due);
-        cell.fault().strike(site, List.copyOf(holders.values()));
         struck = System.currentTimeMillis();
         stopFrom = struck;
+        nextFrom = struck;
+        cell.fault().strike(site, List.copyOf(holders.values()));
         if (cell.fault() == Fault.SERVER_RESTARTS) {
             site.nodes.awaitReady(site.holderNode);
+            nextFrom = System.currentTimeMillis();
         }
-        nextFrom = System.currentTimeMillis();
     }
 
     /** Waits until every promise has been kept or is overdue, and then lets the remaining jobs finish. */
