@@ -14,6 +14,9 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
     /** The time that is added to the manual's figures for a busy machine. It never excuses a forbidden overlap. */
     static final long SLACK_MILLIS = 5_000;
 
+    /** A lease must survive a restart of this length. With default timers, a client may give up after 14 seconds. */
+    private static final long RESTART_MILLIS = 10_000;
+
     /** Returns for how many milliseconds the earlier job still worked after the later one had started. */
     static long overlap(Trace one, Trace other) {
         if (!one.ran() || !other.ran()) {
@@ -60,7 +63,7 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
             found.add(Violation.FALSE_SUCCESS);
         }
         if (promise.keepsLock()) {
-            if (!holder.reportedSuccess()) {
+            if (!holder.reportedSuccess() && nextFrom - stopFrom <= RESTART_MILLIS) {
                 found.add(Violation.LOST_LOCK);
             }
         } else if (holder.last() > stopFrom + promise.stopMillis() + SLACK_MILLIS

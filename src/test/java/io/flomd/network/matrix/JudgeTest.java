@@ -54,6 +54,12 @@ class JudgeTest {
     }
 
     @Test
+    void excusesLostLeaseWhenRestartIsSlow() {
+        Judge judge = new Judge(Promise.UNAFFECTED, Moment.HOLDING, 0, 15_000);
+        assertThat(judge.queued(lostAt(14_000), completed(34_000L))).isEmpty();
+    }
+
+    @Test
     void acceptsEitherOrderWhenFaultStrikesBeforeGrant() {
         Judge judge = new Judge(HANDOVER, Moment.GRANT, 0, 0);
         assertThat(judge.queued(completed(2_000L, 60_000L), completed(10L))).isEmpty();
