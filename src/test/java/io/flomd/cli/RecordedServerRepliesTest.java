@@ -116,7 +116,8 @@ class RecordedServerRepliesTest {
      */
     private static List<String> withoutOurAttributes(List<String> messages) {
         return withoutPeerId(messages).stream()
-                .map(message -> message.replaceAll(" token=\"1\"( process=\"[^\"]*\")?( task=\"[^\"]*\")?", ""))
+                .map(message -> message.replaceAll(
+                        " token=\"1\"( process=\"[^\"]*\")?( task=\"[^\"]*\")?( from=\"[^\"]*\")?", ""))
                 .toList();
     }
 

@@ -55,7 +55,7 @@ class FlomClientTest {
             client.acquire(REQUEST).release();
             current.set("\"/>");
             client.acquire(REQUEST).release();
-            assertThat(server.received().get(0)).endsWith(" token=\"1\" traceparent=\"" + TRACE + "\"/></msg>");
+            assertThat(server.received().get(0)).contains(" token=\"1\" traceparent=\"" + TRACE + "\" from=");
             assertThat(server.received().get(2)).endsWith(" token=\"1\"/></msg>");
         }
     }
@@ -83,7 +83,7 @@ class FlomClientTest {
                         new FlomClient(settings(server).program("job").build())) {
             client.acquire(REQUEST).release();
             client.acquire(REQUEST).release();
-            assertThat(server.received().get(0)).containsPattern(" token=\"1\" process=\"[^ ]+ job\\[\\d+\\]\"/>");
+            assertThat(server.received().get(0)).containsPattern(" token=\"1\" process=\"[^ ]+ job\\[\\d+\\]\" from=");
             assertThat(server.received().get(2)).endsWith(" token=\"1\"/></msg>");
         }
         try (ScriptedServer server = new ScriptedServer(first(0));
@@ -91,6 +91,17 @@ class FlomClientTest {
                         new FlomClient(settings(server).program("job").build())) {
             client.acquire(LockRequest.of("a".repeat(220))).release();
             assertThat(server.received().get(0)).doesNotContain("process").hasSizeLessThanOrEqualTo(511);
+        }
+    }
+
+    @Test
+    void asksForSessionTimeoutWithHeartbeatWhenRequestHasNoRoom() throws InterruptedException {
+        try (ScriptedServer server = new ScriptedServer(granted(1));
+                FlomClient client = client(server)) {
+            client.acquire(LockRequest.of("a".repeat(230)));
+            await().until(() -> server.received().size() == 2);
+            assertThat(server.received().get(0)).doesNotContain(" from=");
+            assertThat(server.received().get(1)).contains(" from=\"127.0.0.1:");
         }
     }
 
@@ -114,7 +125,9 @@ class FlomClientTest {
                 FlomClient client =
                         new FlomClient(settings(server).traceparent(() -> TRACE).build())) {
             client.acquire(LockRequest.of("a".repeat(letters))).release();
-            assertThat(server.received().get(0)).hasSize(bytes);
+            assertThat(server.received().get(0)).hasSizeLessThan(512);
+            assertThat(server.received().get(0).replaceFirst(" from=\"[^\"]*\"", ""))
+                    .hasSize(bytes);
             assertThat(server.received().get(0).contains(TRACE)).isEqualTo(isTold);
         }
     }
