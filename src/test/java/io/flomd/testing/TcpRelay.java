@@ -51,7 +51,7 @@ public final class TcpRelay implements AutoCloseable {
 
     /** Closes all connections, dropping data in transit. */
     public void breakConnections() {
-        for (Link link : links) {
+        for (Link link : List.copyOf(links)) {
             links.remove(link);
             try {
                 link.close();
