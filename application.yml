@@ -137,8 +137,9 @@ flom:
     # Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
     # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
     bundle: ""
-    # If a node sends no heartbeat for this long, the cluster releases the locks held by that node's clients. The value
-    # must be at least 10 times the renew-interval and at least 4 times the election-timeout. Allowed: 500ms to 10m
+    # If a node sends no heartbeat for this long, the cluster considers it lost, and releases the locks of its clients
+    # 35 seconds later. The value must be at least 10 times the renew-interval and at least 4 times the
+    # election-timeout. Allowed: 500ms to 10m
     node-lease: 5s
     # Interval between a node's heartbeats. Allowed: 10ms to 1m
     renew-interval: 500ms

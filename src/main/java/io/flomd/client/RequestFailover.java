@@ -62,7 +62,7 @@ final class RequestFailover {
 
     /**
      * Whether a failed server may have granted the request without answering. Such a lock stays held until the other
-     * nodes notice the failure.
+     * nodes have noticed the failure and their grace period has passed.
      */
     private boolean mayBeGranted;
 

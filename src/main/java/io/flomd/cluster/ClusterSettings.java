@@ -10,8 +10,10 @@ import java.time.Duration;
  * The settings of a cluster node's engine.
  *
  * @param node the {@linkplain MemberIds member id} of this node
- * @param lease the time without heartbeats after which the other nodes release the locks of this node's clients
+ * @param lease the time without heartbeats after which the other nodes consider this node lost
  * @param renewInterval the interval between heartbeats
+ * @param lossGrace how long the cluster keeps the locks of a lost node while this node is the leader. Only simulations
+ *     use a value other than {@link #LOSS_GRACE}
  * @param limits the table limits that apply while this node is the leader
  * @param zone the time zone of the lock table, if this node bootstraps the cluster
  * @param setsZone whether the zone was configured explicitly, in which case it replaces the table's zone when this node
@@ -25,6 +27,7 @@ public record ClusterSettings(
         String node,
         Duration lease,
         Duration renewInterval,
+        Duration lossGrace,
         LockLimits limits,
         TableZone zone,
         boolean setsZone,
@@ -41,6 +44,13 @@ public record ClusterSettings(
      * leader is elected.
      */
     public static final int ELECTIONS_IN_LEASE = 4;
+
+    /**
+     * The time after which the clients of a lost node must have given up their locks. A client of release 1.0.0 notices
+     * a silent server within 30 seconds, and kills its job 5 seconds later. Every cluster starts with this value, so
+     * changing it requires a new table level.
+     */
+    public static final Duration LOSS_GRACE = Duration.ofSeconds(35);
 
     public static final int MAX_NAME_LENGTH = 63;
 
@@ -80,7 +90,8 @@ public record ClusterSettings(
      * the data directory has been opened.
      */
     public ClusterSettings ofMember(String id) {
-        return new ClusterSettings(id, lease, renewInterval, limits, zone, setsZone, maxLevel, checkInterval, release);
+        return new ClusterSettings(
+                id, lease, renewInterval, lossGrace, limits, zone, setsZone, maxLevel, checkInterval, release);
     }
 
     /**
@@ -95,6 +106,10 @@ public record ClusterSettings(
 
     long leaseMicros() {
         return lease.toNanos() / 1_000;
+    }
+
+    long lossGraceMicros() {
+        return lossGrace.toNanos() / 1_000;
     }
 
     long renewMicros() {

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node numbers its commands consecutively within an <i>epoch</i>, which is a period in which it keeps its
  * sessions. Only the command with the next number is applied, so nodes can safely resend commands. Starting a new epoch
- * closes all sessions of the previous one.
+ * ends the previous one.
+ *
+ * <p>The clients of a lost epoch may not know yet that their node is gone. From table level 5 on, their waiting
+ * requests are withdrawn at once, but their locks are kept for a grace period (see {@link PendingReleases}).
  *
  * <p>Tables of level 1 come from releases before 0.3 and may differ between nodes. Such a table is frozen until the
  * first upgraded leader has <i>shared</i> its own table, that is, sent it to all nodes through the log.
@@ -54,6 +57,8 @@ final class ClusterState {
     private final Listener listener;
     /** The known nodes, ordered by their numbers, which start at 1. */
     private final List<KnownNode> nodes = new ArrayList<>();
+
+    private final PendingReleases releases = new PendingReleases();
 
     private LockTable locks = new LockTable(BOOTSTRAP_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
     /** The release of the leader that last raised the table level, or an empty string if it was never raised. */
@@ -104,8 +109,9 @@ final class ClusterState {
                     + " to " + VERSION);
         }
         ClusterState table = new ClusterState(listener);
+        int level = LockTable.FIRST_LEVEL;
         if (version == VERSION) {
-            int level = in.readInt();
+            level = in.readInt();
             table.levelRelease = in.readText();
             if (level > LockTable.NEWEST_LEVEL) {
                 throw new LaterReleaseException(level, table.levelRelease);
@@ -118,6 +124,9 @@ final class ClusterState {
         int count = in.readCount();
         for (int number = 1; number <= count; number++) {
             table.nodes.add(KnownNode.read(in, number, version == VERSION));
+        }
+        if (level >= LockTable.LEVEL_5) {
+            table.releases.read(in);
         }
         in.expectEnd();
         table.locks = LockTable.restore(segments);
@@ -147,6 +156,9 @@ final class ClusterState {
         out.writeLong(leaseMicros);
         out.writeInt(nodes.size());
         nodes.forEach(node -> node.write(out));
+        if (locks.level() >= LockTable.LEVEL_5) {
+            releases.write(out);
+        }
         Stream<byte[]> ofLocks = StreamSupport.stream(Spliterators.spliteratorUnknownSize(locks.segments(), 0), false);
         return Stream.concat(Stream.of(Segment.of(out)), ofLocks).iterator();
     }
@@ -173,6 +185,7 @@ final class ClusterState {
         monotonicMicros = Math.max(monotonicMicros, termZeroMicros + head.elapsedMicros());
         if (!isUnshared()) {
             tick(head.wallMicros(), head.elapsedMicros());
+            releaseDue(head.wallMicros());
         }
         return EntryOperations.read(in, new OperationHandler(head.wallMicros(), previousTerm)) || start != null;
     }
@@ -224,18 +237,28 @@ final class ClusterState {
                         : new LockCommand.Tick(wallMicros, monotonicMicros, elapsedMicros >= leaseMicros));
     }
 
+    /** Releases the locks of the lost epochs whose grace period is over. */
+    private void releaseDue(long wallMicros) {
+        for (PendingReleases.Release due = releases.takeDue(monotonicMicros);
+                due != null;
+                due = releases.takeDue(monotonicMicros)) {
+            apply(new LockCommand.LoseNode(due.node(), due.lastCounter(), wallMicros));
+        }
+    }
+
     /**
-     * Returns the wall clock time of the table's next deadline. The leader must write an entry at that time, because
-     * the table processes deadlines only when it applies an entry.
+     * Returns the wall clock time of the table's next deadline or the next pending release. The leader must write an
+     * entry at that time, because the table processes deadlines only when it applies an entry.
      *
      * @param elapsedMicros how long this node has been the leader; negative if it is not the leader
      */
     long nextDeadlineMicros(long nowMicros, long elapsedMicros) {
-        long lease = locks.nextLeaseDeadlineMicros();
-        if (lease == Long.MAX_VALUE || elapsedMicros < 0) {
+        long lease = Math.max(locks.nextLeaseDeadlineMicros(), termZeroMicros + leaseMicros);
+        long due = Math.min(lease, releases.nextDueMicros());
+        if (due == Long.MAX_VALUE || elapsedMicros < 0) {
             return locks.nextDeadlineMicros();
         }
-        long leftMicros = Math.max(lease - termZeroMicros, leaseMicros) - elapsedMicros;
+        long leftMicros = due - termZeroMicros - elapsedMicros;
         return Math.min(locks.nextDeadlineMicros(), nowMicros + Math.max(0, leftMicros));
     }
 
@@ -276,6 +299,10 @@ final class ClusterState {
 
     long leaseMicros() {
         return leaseMicros;
+    }
+
+    long lossGraceMicros() {
+        return releases.graceMicros;
     }
 
     List<KnownNode> nodes() {
@@ -382,6 +409,21 @@ final class ClusterState {
         }
 
         @Override
+        public void onCloseNode(int number, long epoch) {
+            KnownNode node = nodeInEpoch(number, epoch);
+            if (node != null) {
+                endEpoch(node, false);
+            }
+        }
+
+        @Override
+        public void onSetLossGrace(long graceMicros) {
+            if (locks.level() >= LockTable.LEVEL_5) {
+                releases.graceMicros = graceMicros;
+            }
+        }
+
+        @Override
         public void onShare(int number, boolean isLast, byte[] segment) {
             LockCommand.Configure settings = settingsWhenShared;
             if (settings == null || number != shared.size()) {
@@ -463,8 +505,23 @@ final class ClusterState {
 
         private void lose(KnownNode node) {
             if (node.open) {
-                node.open = false;
-                apply(new LockCommand.LoseNode(node.number, locks.lastSessionOf(node.number), wallMicros));
+                endEpoch(node, true);
+            }
+        }
+
+        /** @param needsGrace whether the node's clients may still believe that they hold their locks */
+        private void endEpoch(KnownNode node, boolean needsGrace) {
+            node.open = false;
+            long last = locks.lastSessionOf(node.number);
+            if (locks.level() < LockTable.LEVEL_5) {
+                apply(new LockCommand.LoseNode(node.number, last, wallMicros));
+                return;
+            }
+            // The sessions of earlier epochs keep their own grace period.
+            long first = releases.lastCounterOf(node.number) + 1;
+            apply(new LockCommand.LoseSessions(node.number, first, last, needsGrace, wallMicros));
+            if (needsGrace && locks.hasSessions(node.number, first, last)) {
+                releases.add(node.number, last, monotonicMicros);
             }
         }
     }

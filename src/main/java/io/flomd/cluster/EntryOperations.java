@@ -26,6 +26,10 @@ final class EntryOperations {
      */
     private static final int RECOVER = 10;
 
+    // These operations require table level 5.
+    private static final int CLOSE_NODE = 11;
+    private static final int SET_LOSS_GRACE = 12;
+
     private EntryOperations() {}
 
     /** Receives decoded operations. The default methods reject the operations that only the leader may create. */
@@ -48,6 +52,16 @@ final class EntryOperations {
          * @param first number of the first command in the node's epoch
          */
         void onCommands(int node, long epoch, long first, int count, SnapshotReader commands);
+
+        /**
+         * Ends an epoch whose clients the node has disconnected in an orderly way, and releases their locks at once.
+         */
+        void onCloseNode(int node, long epoch);
+
+        /** Sets the {@linkplain ClusterSettings#lossGrace grace period} for nodes that are lost from now on. */
+        default void onSetLossGrace(long graceMicros) {
+            throw new IllegalArgumentException("only the leader sets the grace period");
+        }
 
         default void onExpireNode(int node, long epoch) {
             throw new IllegalArgumentException("only the leader expires nodes");
@@ -134,6 +148,17 @@ final class EntryOperations {
         out.writeLong(epoch);
     }
 
+    static void writeCloseNode(SnapshotWriter out, int node, long epoch) {
+        out.writeByte(CLOSE_NODE);
+        out.writeInt(node);
+        out.writeLong(epoch);
+    }
+
+    static void writeSetLossGrace(SnapshotWriter out, long graceMicros) {
+        out.writeByte(SET_LOSS_GRACE);
+        out.writeLong(graceMicros);
+    }
+
     static void writeShare(SnapshotWriter out, int number, boolean isLast, byte[] segment) {
         out.writeByte(SHARE);
         out.writeInt(number);
@@ -194,6 +219,8 @@ final class EntryOperations {
                 case DIGEST -> handler.onDigest(in.readInt(), in.readLong(), in.readLong());
                 case BAR_NODE -> handler.onBarNode(in.readText(), in.readText());
                 case RECOVER -> handler.onRecover(in.readLong());
+                case CLOSE_NODE -> handler.onCloseNode(in.readInt(), in.readLong());
+                case SET_LOSS_GRACE -> handler.onSetLossGrace(in.readLong());
                 default -> throw in.damaged("unknown entry part kind " + kind);
             }
         }

@@ -29,8 +29,7 @@ final class KnownNode {
     /** When the node sent its last applied heartbeat, by its own monotonic clock. */
     long sentMicros;
     /**
-     * When the node's lease expires and its clients' locks can be released, in the monotonic time of
-     * {@link ClusterState}.
+     * When the node's lease expires and the node can be declared lost, in the monotonic time of {@link ClusterState}.
      */
     long leaseEndMicros;
     /** Who removed the node from the cluster, and why; empty if it was not removed. */

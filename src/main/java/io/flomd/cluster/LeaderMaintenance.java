@@ -1,12 +1,14 @@
 package io.flomd.cluster;
 
+import io.flomd.table.LockTable;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 
 /**
  * The leader's background duties: it shares its table after an upgrade from level 1, raises the table level when all
- * members support the next one, and starts consistency checks. The caller must hold the engine's lock.
+ * members support the next one, sets the grace period for lost nodes, and starts consistency checks. The caller must
+ * hold the engine's lock.
  */
 final class LeaderMaintenance {
     private static final byte[] NOTHING = {};
@@ -96,6 +98,9 @@ final class LeaderMaintenance {
             isLate = true;
         } else if (mayRaiseLevel(table)) {
             raiseLevel(table);
+        } else if (table.locks().level() >= LockTable.LEVEL_5
+                && table.lossGraceMicros() != settings.lossGraceMicros()) {
+            replicator.propose(out -> EntryOperations.writeSetLossGrace(out, settings.lossGraceMicros()));
         } else if (checkMicros > 0 && elapsedMicros >= 0 && nowMicros - checkedMicros >= checkMicros) {
             checkedMicros = nowMicros;
             // The check number must be unique across leaders and clock changes. Otherwise digests from different points

@@ -30,6 +30,11 @@ final class MessageValidator implements EntryOperations.Handler {
     }
 
     @Override
+    public void onCloseNode(int node, long epoch) {
+        urgent = true;
+    }
+
+    @Override
     public void onRenew(int node, long epoch, long sentMicros) {
         // A heartbeat is not urgent: it can wait for the next entry.
     }

@@ -92,6 +92,7 @@ final class ClusterNode implements AutoCloseable {
                     name,
                     cluster.nodeLease(),
                     cluster.renewInterval(),
+                    ClusterSettings.LOSS_GRACE,
                     limits.lockLimits(),
                     ZoneTables.of(locking.zone()),
                     !locking.timeZone().isEmpty(),

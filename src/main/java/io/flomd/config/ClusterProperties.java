@@ -31,8 +31,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param secret Shared secret of at least 16 characters, which authenticates the nodes. Either this secret or an SSL
  *     bundle is required unless the cluster uses only loopback addresses.
  * @param bundle Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
- * @param nodeLease If a node sends no heartbeat for this long, the cluster releases the locks held by that node's
- *     clients. The value must be at least 10 times the renew-interval and at least 4 times the election-timeout.
+ * @param nodeLease If a node sends no heartbeat for this long, the cluster considers it lost, and releases the locks of
+ *     its clients 35 seconds later. The value must be at least 10 times the renew-interval and at least 4 times the
+ *     election-timeout.
  * @param renewInterval Interval between a node's heartbeats.
  * @param electionTimeout If the followers receive no message from the leader for this long, they start an election.
  * @param maxClockDifference A node cannot be the leader if its clock differs from the median of all members' clocks by

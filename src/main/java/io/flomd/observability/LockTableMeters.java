@@ -92,7 +92,7 @@ public final class LockTableMeters implements EngineObserver {
 
     @Override
     public void onApplied(LockCommand command, List<LockEffect> effects) {
-        Set<SessionId> orphans = sessionsOfFailedNodes(effects);
+        Set<SessionId> orphans = sessionsOfFailedNodes(command, effects);
         // Use an index, because an iterator would allocate an object for each command.
         for (int i = 0; i < effects.size(); i++) {
             LockEffect effect = effects.get(i);
@@ -102,13 +102,22 @@ public final class LockTableMeters implements EngineObserver {
         }
     }
 
-    /** Returns the sessions that ended with their node. That node cannot count them, so the leader does. */
-    private static Set<SessionId> sessionsOfFailedNodes(List<LockEffect> effects) {
+    /**
+     * Returns the sessions that ended or stopped waiting because their node was lost. That node cannot count them, so
+     * the leader does.
+     */
+    private static Set<SessionId> sessionsOfFailedNodes(LockCommand command, List<LockEffect> effects) {
         Set<SessionId> sessions = Set.of();
         for (int i = 0; i < effects.size(); i++) {
-            if (effects.get(i) instanceof LockEffect.SessionEnded ended && ended.end() == SessionEnd.NODE_LOST) {
+            SessionId session = effects.get(i).session();
+            boolean hasEnded =
+                    effects.get(i) instanceof LockEffect.SessionEnded ended && ended.end() == SessionEnd.NODE_LOST;
+            if (session != null
+                    && (hasEnded
+                            || (command instanceof LockCommand.LoseSessions lost
+                                    && lost.nodeId() == session.nodeId()))) {
                 sessions = sessions.isEmpty() ? new HashSet<>() : sessions;
-                sessions.add(ended.session());
+                sessions.add(session);
             }
         }
         return sessions;

@@ -205,6 +205,15 @@ final class CommandApplier implements LockCommand.Handler {
     }
 
     @Override
+    public void onLoseSessions(LockCommand.LoseSessions command) {
+        if (begin(command, state.level >= LockTable.LEVEL_5 && command.nodeId() < SessionId.LEASES)) {
+            sessionCleanup.lose(
+                    table.sessions.ofNode(command.nodeId(), command.firstCounter(), command.lastCounter()),
+                    command.keepsHolders());
+        }
+    }
+
+    @Override
     public void onConfigure(LockCommand.Configure command) {
         if (begin(command, command.version() > state.settingsVersion)) {
             state.settingsVersion = command.version();

@@ -58,6 +58,7 @@ public final class CommandCodec {
     private static final int COMPOUND = 30;
 
     private static final int OPEN_OR_SHORTEN_LEASE = 31;
+    private static final int LOSE_SESSIONS = 32;
 
     private CommandCodec() {}
 
@@ -125,6 +126,9 @@ public final class CommandCodec {
             case OF_TASK -> readWithTask(in, time);
             case WITH_OPTIONS -> readWithOptions(in, time);
             case COMPOUND -> readWithParts(in, time);
+            case LOSE_SESSIONS ->
+                new LockCommand.LoseSessions(
+                        in.readInt(), in.readLong(), in.readLong(), in.readBoolean(), readTime(in, time));
             case LOSE_NODE -> new LockCommand.LoseNode(in.readInt(), in.readLong(), readTime(in, time));
             case CONFIGURE, CONFIGURE_6, CONFIGURE_7, CONFIGURE_8 ->
                 new LockCommand.Configure(in.readLong(), readTime(in, time), readLimits(in, kind), in.readZone());
@@ -290,6 +294,16 @@ public final class CommandCodec {
             begin(LOSE_NODE);
             out.writeInt(command.nodeId());
             out.writeLong(command.lastCounter());
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onLoseSessions(LockCommand.LoseSessions command) {
+            begin(LOSE_SESSIONS);
+            out.writeInt(command.nodeId());
+            out.writeLong(command.firstCounter());
+            out.writeLong(command.lastCounter());
+            out.writeBoolean(command.keepsHolders());
             out.writeLong(command.nowMicros());
         }
 

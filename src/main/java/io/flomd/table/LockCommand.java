@@ -17,6 +17,7 @@ public sealed interface LockCommand
                 LockCommand.RevokeLock,
                 LockCommand.EndDeadlock,
                 LockCommand.LoseNode,
+                LockCommand.LoseSessions,
                 LockCommand.Configure,
                 LockCommand.RaiseLevel,
                 LockCommand.Recover,
@@ -188,6 +189,22 @@ public sealed interface LockCommand
     }
 
     /**
+     * Withdraws the waiting requests of some sessions of a node, and ends those sessions. None of these requests is
+     * granted in the process. The command is ignored below {@link LockTable#LEVEL_5}.
+     *
+     * @param firstCounter counter of the first affected session
+     * @param lastCounter counter of the last affected session
+     * @param keepsHolders whether the sessions that hold a lock stay open until a {@link LoseNode} ends them
+     */
+    record LoseSessions(int nodeId, long firstCounter, long lastCounter, boolean keepsHolders, long nowMicros)
+            implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onLoseSessions(this);
+        }
+    }
+
+    /**
      * Changes the settings of the table.
      *
      * @param version must be greater than the version of the current settings, or the table ignores the command
@@ -264,6 +281,8 @@ public sealed interface LockCommand
         void onEndDeadlock(EndDeadlock command);
 
         void onLoseNode(LoseNode command);
+
+        void onLoseSessions(LoseSessions command);
 
         void onConfigure(Configure command);
 

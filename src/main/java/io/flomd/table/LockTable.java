@@ -74,7 +74,7 @@ public final class LockTable {
      * applied, and it must be the same on all nodes. Every new command or changed effect needs a new level. A cluster
      * switches to that level once all of its nodes support it.
      */
-    public static final int NEWEST_LEVEL = 4;
+    public static final int NEWEST_LEVEL = 5;
 
     /**
      * Level of the tables that were written before table levels existed. Such tables may differ between nodes, so they
@@ -92,6 +92,9 @@ public final class LockTable {
 
     /** First level with {@linkplain Compound compound} requests, downgrades and inherited priorities. */
     public static final int LEVEL_4 = 4;
+
+    /** First level at which a cluster keeps the locks of a lost node for a grace period. */
+    public static final int LEVEL_5 = 5;
 
     /**
      * Maximum number of times that an incomplete compound request must release the locks that it has acquired so far,
@@ -282,6 +285,11 @@ public final class LockTable {
     /** Returns the counter of the last session that the node has opened; 0 if there is none. */
     public long lastSessionOf(int nodeId) {
         return state.lastOpened.getOrDefault(nodeId, 0L);
+    }
+
+    /** Whether a session of the node is open whose counter is in this inclusive range. Examines all sessions. */
+    public boolean hasSessions(int nodeId, long firstCounter, long lastCounter) {
+        return !sessions.ofNode(nodeId, firstCounter, lastCounter).isEmpty();
     }
 
     /** Returns the table level; see {@link #NEWEST_LEVEL}. */

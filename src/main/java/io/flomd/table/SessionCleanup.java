@@ -177,6 +177,38 @@ final class SessionCleanup {
         }
     }
 
+    /** Implements {@link LockCommand.LoseSessions}. */
+    void lose(List<Session> sessions, boolean keepsHolders) {
+        // Withdraw all requests before any queue is served. Otherwise, withdrawing one could grant the next, and a
+        // client that is gone would hold that lock for the whole grace period.
+        sessions.forEach(this::withdrawRequests);
+        table.runFollowUps();
+        for (Session session : sessions) {
+            if (!keepsHolders || session.locks() == 0) {
+                table.sessions.markLost(session);
+            }
+        }
+        endLostSessions();
+    }
+
+    /** Cancels the waiting requests of the session, and defers all grants that this allows. */
+    private void withdrawRequests(Session session) {
+        for (CompoundRequest compound : session.compounds()) {
+            if (compound.isIncomplete()) {
+                table.compounds.end(compound, RequestOutcome.RELEASED);
+            }
+        }
+        for (ResourceName name : List.copyOf(session.creationWaits().keySet())) {
+            table.creationWaits.cancel(session, name);
+        }
+        List<Claim> waiters = new ArrayList<>();
+        session.attachments().values().forEach(attachment -> attachment.waiters.forEach(waiters::add));
+        for (Claim waiter : waiters) {
+            remove(waiter, true);
+            table.serveLater(waiter.attachment.resource);
+        }
+    }
+
     /** Closes the sessions of lost nodes, up to the work limit of the command. */
     void endLostSessions() {
         int ended = 0;

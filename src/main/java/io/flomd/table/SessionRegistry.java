@@ -1,8 +1,10 @@
 package io.flomd.table;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -63,11 +65,19 @@ final class SessionRegistry {
 
     /** Marks the sessions of a node as lost, up to and including the session with the given counter. */
     void markLost(int nodeId, long lastCounter) {
+        ofNode(nodeId, Long.MIN_VALUE, lastCounter).forEach(this::markLost);
+    }
+
+    /** Returns the sessions of a node whose counters are in this inclusive range, oldest first. */
+    List<Session> ofNode(int nodeId, long firstCounter, long lastCounter) {
+        List<Session> found = new ArrayList<>();
         for (Session session : open.values()) {
-            if (session.id.nodeId() == nodeId && session.id.counter() <= lastCounter) {
-                markLost(session);
+            long counter = session.id.counter();
+            if (session.id.nodeId() == nodeId && counter >= firstCounter && counter <= lastCounter) {
+                found.add(session);
             }
         }
+        return found;
     }
 
     boolean isLost(SessionId id) {

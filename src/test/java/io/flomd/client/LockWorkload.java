@@ -75,7 +75,7 @@ final class LockWorkload {
 
     private void use(ServerAddress nodes, int number, Random random) {
         // Use long timeouts. If a node grants a lock and is killed before it answers, the lock stays held until the
-        // node is back or its membership lease expires.
+        // grace period for the lost node is over.
         FlomClient client = new FlomClient(ClientSettings.builder(nodes)
                 .answerTimeout(LIMIT)
                 .tryTimeout(LIMIT)

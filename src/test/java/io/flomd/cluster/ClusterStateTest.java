@@ -3,10 +3,12 @@ package io.flomd.cluster;
 import static io.flomd.cluster.TestEntries.LEASE;
 import static io.flomd.cluster.TestEntries.WALL;
 import static io.flomd.cluster.TestEntries.bar;
+import static io.flomd.cluster.TestEntries.close;
 import static io.flomd.cluster.TestEntries.commands;
 import static io.flomd.cluster.TestEntries.entry;
 import static io.flomd.cluster.TestEntries.expire;
 import static io.flomd.cluster.TestEntries.locks;
+import static io.flomd.cluster.TestEntries.lossGrace;
 import static io.flomd.cluster.TestEntries.open;
 import static io.flomd.cluster.TestEntries.raise;
 import static io.flomd.cluster.TestEntries.renew;
@@ -14,6 +16,7 @@ import static io.flomd.cluster.TestEntries.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.flomd.resource.LockMode;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.LockTable;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how log entries change the replicated state: terms, epochs, command numbering and membership leases. */
 class ClusterStateTest {
+    private static final long GRACE = 35_000_000;
+
     private final List<LockEffect> effects = new ArrayList<>();
     private final ClusterState table = new ClusterState((command, itsEffects) -> effects.addAll(itsEffects));
 
@@ -220,6 +225,127 @@ class ClusterStateTest {
         table.apply(1, entry(1, LEASE, bar("a", ""), open("a", 2)));
         assertThat(table.removal("a")).isEmpty();
         assertThat(table.node("a").open).isTrue();
+    }
+
+    /** Starts a cluster at this table level, in which a client of node "a" holds "r". */
+    private void beginWithHolder(int level) {
+        begin();
+        for (int next = 3; next <= level; next++) {
+            table.apply(1, entry(1, 0, raise(next)));
+        }
+        table.apply(1, entry(1, 1, commands(1, 1, 1, locks(1, 1, "r"))));
+    }
+
+    private void requireReleaseAt(long term, long elapsedMicros, String name) {
+        table.apply(term, entry(term, elapsedMicros - 1));
+        assertThat(held()).contains(name);
+        table.apply(term, entry(term, elapsedMicros));
+        assertThat(held()).doesNotContain(name);
+    }
+
+    @Test
+    void keepsLocksOfExpiredNodeForGracePeriod() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, LEASE, expire(1, 1)));
+        assertThat(table.nextDeadlineMicros(WALL + LEASE, LEASE)).isEqualTo(WALL + LEASE + GRACE);
+        requireReleaseAt(1, LEASE + GRACE, "r");
+    }
+
+    @Test
+    void keepsLocksOfBarredNodeForGracePeriod() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, LEASE, bar("a", "ada: old")));
+        requireReleaseAt(1, LEASE + GRACE, "r");
+    }
+
+    @Test
+    void releasesLocksOfExpiredNodeAtOnceAtTableLevel4() {
+        beginWithHolder(4);
+        table.apply(1, entry(1, LEASE, expire(1, 1)));
+        assertThat(held()).isEmpty();
+    }
+
+    @Test
+    void withdrawsWaitersOfLostNodeWithoutGrantingAny() {
+        beginWithHolder(5);
+        table.apply(
+                1,
+                entry(
+                        1,
+                        2,
+                        commands(2, 1, 1, locks(2, 1, LockMode.PR, "s")),
+                        commands(1, 1, 3, locks(1, 2, "t", "s"))));
+        // Readers overtake the writer only a limited number of times, so the last ones wait behind it.
+        int readers = 100;
+        for (int i = 0; i < readers; i++) {
+            table.apply(1, entry(1, 3, commands(1, 1, 6 + 2 * i, locks(1, 3 + i, LockMode.PR, "s"))));
+        }
+        table.apply(1, entry(1, 4, commands(2, 1, 3, locks(2, 2, LockMode.PR, "s"))));
+        effects.clear();
+        table.apply(1, entry(1, LEASE, expire(1, 1)));
+        assertThat(effects)
+                .filteredOn(LockEffect.Granted.class::isInstance)
+                .map(grant -> grant.session().nodeId())
+                .containsExactly(2);
+        assertThat(WholeTable.view(table.locks()).resources())
+                .allMatch(resource -> resource.waiters().isEmpty());
+        assertThat(table.locks().hasSessions(1, 2 + readers, 2 + readers)).isFalse();
+        requireReleaseAt(1, LEASE + GRACE, "t");
+    }
+
+    @Test
+    void schedulesNoReleaseWhenLostNodeHoldsNothing() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, LEASE, commands(2, 1, 1, locks(2, 1, "r")), expire(2, 1)));
+        assertThat(table.nextDeadlineMicros(WALL + LEASE, LEASE)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void givesEachEpochItsOwnGracePeriodWhenNodeRestarts() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, 10, open("a", 2), commands(1, 2, 1, locks(1, 2, "s"))));
+        table.apply(1, entry(1, 20, open("a", 3), commands(1, 3, 1, locks(1, 3, "t"))));
+        requireReleaseAt(1, 10 + GRACE, "r");
+        requireReleaseAt(1, 20 + GRACE, "s");
+        assertThat(held()).containsExactly("t");
+    }
+
+    @Test
+    void releasesOnlyCurrentEpochWhenNodeShutsDown() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, 10, open("a", 2), commands(1, 2, 1, locks(1, 2, "s")), close(1, 1)));
+        assertThat(held()).containsExactly("r", "s");
+        table.apply(1, entry(1, 20, close(1, 2), open("a", 3)));
+        assertThat(held()).containsExactly("r");
+        requireReleaseAt(1, 10 + GRACE, "r");
+    }
+
+    @Test
+    void continuesGracePeriodUnderLeaderWithAnotherWallClock() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, 10, open("a", 2)));
+        table.apply(1, entry(1, 10 + LEASE));
+        table.apply(2, start(2, LEASE, WALL + 10 * GRACE));
+        requireReleaseAt(2, GRACE - LEASE, "r");
+    }
+
+    @Test
+    void snapshotIncludesPendingReleases() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, 10, lossGrace(100), open("a", 2)));
+        ClusterState restored = ClusterState.restore(table.segments(), (command, itsEffects) -> {});
+        restored.apply(1, entry(1, 109));
+        assertThat(restored.locks().hasSessions(1, 1, 1)).isTrue();
+        restored.apply(1, entry(1, 110));
+        requireReleaseAt(1, 110, "r");
+        assertThat(TableReplica.checksum(restored.segments())).isEqualTo(TableReplica.checksum(table.segments()));
+    }
+
+    @Test
+    void rejectsGracePeriodSentByFollower() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> MessageValidator.isUrgent(lossGrace(0)))
+                .withMessageContaining("only the leader");
     }
 
     @Test

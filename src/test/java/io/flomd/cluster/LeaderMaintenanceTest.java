@@ -30,6 +30,7 @@ class LeaderMaintenanceTest {
                 "n1",
                 Duration.ofHours(1),
                 Duration.ofMinutes(1),
+                ClusterSettings.LOSS_GRACE,
                 LockLimits.INITIAL,
                 TableZone.UTC,
                 false,

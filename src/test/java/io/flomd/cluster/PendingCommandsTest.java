@@ -116,6 +116,9 @@ class PendingCommandsTest {
     /** Records the number of the first command in a batch, and the count of its commands. */
     private record ClusterPartsRecorder(List<Long> sent) implements EntryOperations.Handler {
         @Override
+        public void onCloseNode(int node, long epoch) {}
+
+        @Override
         public void onOpenNode(String name, long epoch, long process, long sentMicros, int level) {}
 
         @Override

@@ -42,7 +42,16 @@ public final class SingleNode {
     static ClusterSettings settings(
             String node, Duration lease, Duration renewal, LockLimits limits, TableZone zone, boolean setsZone) {
         return new ClusterSettings(
-                node, lease, renewal, limits, zone, setsZone, LockTable.NEWEST_LEVEL, Duration.ZERO, "test");
+                node,
+                lease,
+                renewal,
+                ClusterSettings.LOSS_GRACE,
+                limits,
+                zone,
+                setsZone,
+                LockTable.NEWEST_LEVEL,
+                Duration.ZERO,
+                "test");
     }
 
     /** Returns a clock whose wall time a test can set or stop, while leases use a separate time source. */

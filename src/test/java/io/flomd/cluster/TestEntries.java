@@ -77,6 +77,14 @@ final class TestEntries {
         return written(out -> EntryOperations.writeExpireNode(out, node, epoch));
     }
 
+    static byte[] close(int node, long epoch) {
+        return written(out -> EntryOperations.writeCloseNode(out, node, epoch));
+    }
+
+    static byte[] lossGrace(long micros) {
+        return written(out -> EntryOperations.writeSetLossGrace(out, micros));
+    }
+
     static byte[] bar(String name, String why) {
         return written(out -> EntryOperations.writeBarNode(out, name, why));
     }
@@ -90,11 +98,15 @@ final class TestEntries {
 
     /** Returns the commands of a client that opens a session and acquires these locks without releasing them. */
     static List<LockCommand> locks(int node, long session, String... names) {
+        return locks(node, session, LockMode.EX, names);
+    }
+
+    static List<LockCommand> locks(int node, long session, LockMode mode, String... names) {
         SessionId id = new SessionId(node, session);
         List<LockCommand> commands = new java.util.ArrayList<>();
         commands.add(new LockCommand.OpenSession(id, 0, new SessionInfo("tcp", "client", null, 0)));
         for (String name : names) {
-            AcquireRequest request = new AcquireRequest(ResourceName.of(name), LockMode.EX, 0, true, true, 0);
+            AcquireRequest request = new AcquireRequest(ResourceName.of(name), mode, 0, true, true, 0);
             commands.add(new LockCommand.Acquire(id, commands.size(), 0, request));
         }
         return commands;

@@ -3,6 +3,7 @@ package io.flomd.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cluster.ClusterSettings;
 import io.flomd.testing.SystemRequirements;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class ClusterFaultsIT {
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
 
     private static final int CLIENTS_PER_NODE = Integer.getInteger("cluster.clients", 4);
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofSeconds(60).plus(ClusterSettings.LOSS_GRACE);
 
     private ClusterNodes nodes;
     private LockWorkers workers;

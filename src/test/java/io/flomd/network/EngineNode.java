@@ -72,6 +72,7 @@ final class EngineNode implements AutoCloseable {
                         log.disk().id(),
                         LEASE,
                         RENEWAL,
+                        ClusterSettings.LOSS_GRACE,
                         LockLimits.INITIAL,
                         TableZone.UTC,
                         false,

@@ -8,6 +8,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
+import io.flomd.cluster.ClusterSettings;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -116,7 +117,7 @@ class RemovedNodeIT {
     }
 
     @Test
-    void removingKilledNodeReleasesTheLocksOfItsClients() throws Exception {
+    void removingKilledNodeReleasesTheLocksOfItsClientsAfterGracePeriod() throws Exception {
         String leader = nodes.leader();
         String removed = nodes.follower();
         FlomClient client = clientOf(removed);
@@ -127,7 +128,11 @@ class RemovedNodeIT {
                 .contains("\"name\":\"" + leader)
                 .doesNotContain("\"name\":\"" + removed);
         try (FlomClient other = clientOf(leader)) {
-            assertThat(other.tryAcquire(LockRequest.of("held").notWaiting())).isPresent();
+            assertThat(other.tryAcquire(LockRequest.of("held").notWaiting()))
+                    .as("the lock during the grace period")
+                    .isEmpty();
+            other.acquire(LockRequest.of("held").waitingAtMost(ClusterSettings.LOSS_GRACE.multipliedBy(2)))
+                    .release();
         }
         nodes.start(removed);
         awaitRemoved(removed);

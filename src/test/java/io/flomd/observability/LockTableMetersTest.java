@@ -155,6 +155,25 @@ class LockTableMetersTest {
     }
 
     @Test
+    void countsWaitOfFailedNodeAtOnceAndItsLockAfterGracePeriod() {
+        SessionId elsewhere = new SessionId(7, 1);
+        apply(SessionCommands.open(elsewhere, nowMicros));
+        meters.onNode(0);
+        acquire(ANNE, "a", LockMode.EX, true);
+        acquire(elsewhere, "b", LockMode.EX, true);
+        acquire(elsewhere, "a", LockMode.EX, true);
+
+        apply(new LockCommand.LoseSessions(7, 1, 1, true, nowMicros));
+        assertThat(registry.get("flom.waits.ended").counters())
+                .filteredOn(counter -> counter.count() == 1)
+                .hasSize(1);
+        assertThat(holdsLost("simple")).isZero();
+
+        apply(new LockCommand.LoseNode(7, 1, nowMicros));
+        assertThat(holdsLost("simple")).isEqualTo(1);
+    }
+
+    @Test
     void countsAllLocksOfFailedNodeWhenTheirReleaseTakesSeveralCommands() {
         int sessions = 2_500;
         apply(new LockCommand.Configure(1, nowMicros, LockLimits.INITIAL, TableZone.UTC));

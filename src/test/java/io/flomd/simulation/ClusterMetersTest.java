@@ -74,6 +74,8 @@ class ClusterMetersTest {
         cluster.send(0, lease, handle -> handle.open(CLIENT, TTL));
         cluster.send(1, lease, handle -> handle.acquire(1, request("a"), new LockTimes(0, 0, 0)));
         cluster.send(2, lease, LeaseHandle::end);
+        // The simulated network may delay or lose a message, so leave time for a resend.
+        cluster.cluster.runFor(Duration.ofSeconds(2));
 
         assertThat(cluster.registries)
                 .map(registry -> counts(List.of(registry)))

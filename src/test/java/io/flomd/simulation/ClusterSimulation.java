@@ -233,10 +233,11 @@ final class ClusterSimulation implements Servers, LogWitness {
      * restart as the current release.
      */
     ClusterSimulation upgrade() {
+        int oldLevel = random.nextInt(LockTable.LEVEL_3, LockTable.NEWEST_LEVEL);
         for (int node = 0; node < nodes.length; node++) {
             nodes[node].kill();
             logs[node].close();
-            nodes[node].maxLevel = LockTable.NEWEST_LEVEL - 1;
+            nodes[node].maxLevel = oldLevel;
             start(node, logs[node].disk(), true);
         }
         upgrades = true;

@@ -34,9 +34,10 @@ final class ClusterTruth {
     private final Map<Long, Long> checksums = new HashMap<>();
     private final Map<SessionId, String> peers = new HashMap<>();
     private final Map<String, Integer> held = new HashMap<>();
+    private final Set<SessionId> sessions = new HashSet<>();
     private final Set<String> lost = new HashSet<>();
 
-    /** @param onLost called for each client whose locks are freed because its node is lost */
+    /** @param onLost called for each client whose node is lost, and again when its locks are freed */
     ClusterTruth(LockLimits limits, Consumer<String> onLost) {
         this.invariants = new LockInvariants(limits, ZoneOffset.UTC);
         this.onLost = onLost;
@@ -77,22 +78,35 @@ final class ClusterTruth {
     private void onApplied(LockCommand command, List<LockEffect> effects) {
         if (command instanceof LockCommand.OpenSession open) {
             peers.put(open.session(), open.info().peerAddress());
+            sessions.add(open.session());
         } else if (command instanceof LeaseCommand.Open open) {
             peers.put(open.key().session(), LeasedClient.peer(open.key()));
+        } else if (command instanceof LockCommand.LoseSessions gone) {
+            // The grace period is for the clients. The node must have cut them off before it begins.
+            sessions.stream()
+                    .filter(id -> id.nodeId() == gone.nodeId() && id.counter() >= gone.firstCounter())
+                    .map(peers::get)
+                    .forEach(this::lose);
         }
         invariants.check(command, effects, table.view(), resource -> table.isBehind());
         for (LockEffect any : effects) {
             LockEffect effect = any instanceof LockEffect.OfPart part ? part.effect() : any;
+            if (effect instanceof LockEffect.SessionEnded) {
+                sessions.remove(effect.session());
+            }
             if (effect instanceof LockEffect.Granted granted) {
                 held.merge(key(granted.session(), granted.resource().text()), 1, Integer::sum);
             } else if (effect instanceof LockEffect.Released released) {
                 held.merge(key(released.session(), released.resource().text()), -1, Integer::sum);
             } else if (effect instanceof LockEffect.SessionEnded ended && ended.end() == SessionEnd.NODE_LOST) {
-                String peer = peers.get(ended.session());
-                lost.add(peer);
-                onLost.accept(peer);
+                lose(peers.get(ended.session()));
             }
         }
+    }
+
+    private void lose(String peer) {
+        lost.add(peer);
+        onLost.accept(peer);
     }
 
     private String key(SessionId session, String name) {
@@ -103,7 +117,7 @@ final class ClusterTruth {
         return held.getOrDefault(peer + " " + name, 0) > 0;
     }
 
-    /** Whether the client's locks were freed because its node was lost. */
+    /** Whether the cluster has declared the client's node lost. */
     boolean isLost(String peer) {
         return lost.contains(peer);
     }

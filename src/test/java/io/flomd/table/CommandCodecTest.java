@@ -63,6 +63,7 @@ class CommandCodecTest {
                 new LockCommand.RevokeLock(ID, NAME, 3, 12, "why not"),
                 new LockCommand.EndDeadlock(ID, NAME, 3, 12),
                 new LockCommand.LoseNode(3, Long.MAX_VALUE, 12),
+                new LockCommand.LoseSessions(3, 7, Long.MAX_VALUE, true, 12),
                 new LockCommand.Configure(5, 13, TestLimits.of(1, 0, 1, -1, 1, 2, 3), zone),
                 new LockCommand.Configure(5, 13, TestLimits.of(1, 0, 1, -1, 1, 2, 3, Integer.MAX_VALUE), zone),
                 new LockCommand.RaiseLevel(LockTable.NEWEST_LEVEL, 14),

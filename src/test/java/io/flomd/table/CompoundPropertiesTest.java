@@ -41,6 +41,31 @@ class CompoundPropertiesTest {
         });
     }
 
+    @Test
+    void grantsNothingToSessionsOfLostNode() {
+        Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
+            List<LockCommand> steps = new ArrayList<>(trace.steps());
+            for (int node = 0; node < 2; node++) {
+                steps.add(
+                        steps.size() * (node + 2) / 4, new LockCommand.LoseSessions(node, 0, Long.MAX_VALUE, true, 0));
+            }
+            Trace withLosses = new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
+            checkWithReplica(withLosses);
+            LockTable table = withLosses.newTable();
+            for (LockCommand command : withLosses.commands()) {
+                List<LockEffect> effects = table.apply(command);
+                if (command instanceof LockCommand.LoseSessions lost) {
+                    assertThat(waiters(table))
+                            .noneMatch(waiter -> waiter.session().nodeId() == lost.nodeId());
+                    assertThat(effects)
+                            .filteredOn(effect ->
+                                    effect instanceof LockEffect.Granted || effect instanceof LockEffect.AllGranted)
+                            .noneMatch(grant -> grant.session().nodeId() == lost.nodeId());
+                }
+            }
+        });
+    }
+
     /** The other tests would prove little if their traces never reached these cases. */
     @Test
     void randomCommandsCoverRareCasesSuchAsDeadlockAndFullLockTable() {

@@ -144,6 +144,11 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     }
 
     @Override
+    public void onLoseSessions(LockCommand.LoseSessions command) {
+        throw new UnsupportedOperationException("the reference table has no grace period for lost nodes");
+    }
+
+    @Override
     public void onLoseNode(LockCommand.LoseNode command) {
         for (Session session : List.copyOf(state.sessions)) {
             if (session.id.nodeId() == command.nodeId() && session.id.counter() <= command.lastCounter()) {
