@@ -140,13 +140,24 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     /**
-     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the lease
-     * expires while flom or its host is suspended, so that the command may have run without the lock.
+     * Whether the command counts as failed although it exited before flom could terminate it. This happens if the lock
+     * is lost while flom or its host is suspended, so that the command may have run without the lock.
      * {@link HeldLock#isHeld} decides whether the lock is lost; this method only decides whether that affects the exit
      * status.
      */
     private boolean hasFinishedUnprotected() {
-        return lock != null && settings.leaseMillis > 0 && settings.terminatesOnLoss() && !lock.isHeld();
+        if (lock == null || !settings.terminatesOnLoss() || lock.isHeld()) {
+            return false;
+        }
+        if (lock.loss() == null) {
+            // A known loss is reported when the lock is released.
+            output.err(lossMessage("no server has confirmed it since the command exited"));
+        }
+        return true;
+    }
+
+    private String lossMessage(String detail) {
+        return "flom: the lock on resource '" + settings.resourceName() + "' is lost: " + detail;
     }
 
     /** Returns the locks in the order of their names in the command line. */
@@ -200,7 +211,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         if (tree != null && timeToStop != null && settings.terminatesOnLoss()) {
             tree.killWithin(timeToStop);
         }
-        terminate("flom: the lock on resource '" + settings.resourceName() + "' is lost: " + loss.detail() + "; "
+        terminate(lossMessage(loss.detail()) + "; "
                 + (settings.terminatesOnLoss() ? "terminating the command" : "the command continues without it"));
     }
 

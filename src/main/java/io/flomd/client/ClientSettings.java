@@ -324,9 +324,10 @@ public record ClientSettings(
 
         /**
          * Sets the longest interval between heartbeats to flomd while a lock is held or awaited. The client sends at
-         * least three per session timeout, which is 30 seconds unless the server announces less. Zero disables
-         * heartbeats, so a holder may then still be working when a server that it cannot reach releases its lock. The
-         * default is 20 seconds.
+         * least three per session timeout, which is 30 seconds unless the server announces less. With an interval below
+         * 16 seconds, a server that does not answer within about 8 seconds counts as failed. Zero disables heartbeats,
+         * so a holder may then still be working when a server that it cannot reach releases its lock. The default is 20
+         * seconds.
          */
         public Builder heartbeat(Duration time) {
             heartbeat = time;

@@ -22,6 +22,12 @@ final class Heartbeat implements Runnable {
     /** Minimum number of checks per heartbeat interval. */
     private static final int CHECKS = 10;
 
+    /**
+     * How long the server may take to answer if the interval is so short that this detects a failure before the session
+     * timeout does.
+     */
+    private static final long QUICK_ANSWER_NANOS = 8_000_000_000L;
+
     private final ConnectionPool pool;
     private final SleepDetector sleep;
     private final long quietNanos;
@@ -45,8 +51,18 @@ final class Heartbeat implements Runnable {
         // The thread checks the connections only periodically. Subtract one check interval, so that a heartbeat is
         // never sent late.
         quietNanos = beatNanos - intervalNanos;
+        answerNanos = answerNanos(settings);
+    }
+
+    /** Returns the time after which a server that has not answered a message counts as failed. */
+    static long answerNanos(ClientSettings settings) {
+        long beatNanos = Times.nanos(settings.heartbeat());
+        long limitNanos = Times.nanos(settings.answerTimeout());
+        if (beatNanos < SessionTimeout.OF_CONNECTION.trustedNanos() - QUICK_ANSWER_NANOS) {
+            limitNanos = Math.min(limitNanos, QUICK_ANSWER_NANOS);
+        }
         // Allow some extra time, so that an unanswered request reports its own timeout before its connection ends.
-        answerNanos = Times.nanos(settings.answerTimeout()) + beatNanos / CHECKS;
+        return limitNanos + beatNanos / CHECKS;
     }
 
     synchronized void watch() {

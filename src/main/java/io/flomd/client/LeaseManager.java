@@ -3,6 +3,7 @@ package io.flomd.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +22,7 @@ final class LeaseManager {
     final SleepDetector sleep;
 
     @GuardedBy("this")
-    private final Deque<String> abandoned = new ArrayDeque<>();
+    private final Deque<Abandoned> abandoned = new ArrayDeque<>();
 
     @GuardedBy("this")
     private @Nullable LeaseRenewer renewer;
@@ -31,6 +32,8 @@ final class LeaseManager {
     /** How long the lease outlives the client: null while the client is open, and zero after an ordinary close. */
     @GuardedBy("this")
     private @Nullable Duration detachTime;
+
+    private record Abandoned(String secret, long stopByNanos) {}
 
     LeaseManager(LockAcquirer acquirer, LeaseRpc rpc, Duration ttl, SleepDetector sleep) {
         this.acquirer = acquirer;
@@ -95,20 +98,29 @@ final class LeaseManager {
     /**
      * Remembers a lease that this client has abandoned, so that it is revoked on the next connection. Until the lease
      * is revoked or expires, its locks block other clients.
+     *
+     * @param stopByNanos the moment until which its holders may still be working, so that it must not be revoked
      */
-    synchronized void abandon(String secret) {
-        abandoned.add(secret);
+    synchronized void abandon(String secret, long stopByNanos) {
+        abandoned.add(new Abandoned(secret, stopByNanos));
         if (abandoned.size() > MAX_ABANDONED) {
             abandoned.remove();
         }
     }
 
+    /** Returns the secrets of the abandoned leases that may be revoked now. */
     synchronized List<String> abandoned() {
-        return List.copyOf(abandoned);
+        List<String> secrets = new ArrayList<>();
+        for (Abandoned lease : abandoned) {
+            if (System.nanoTime() - lease.stopByNanos >= 0) {
+                secrets.add(lease.secret);
+            }
+        }
+        return secrets;
     }
 
     synchronized void forget(String secret) {
-        abandoned.remove(secret);
+        abandoned.removeIf(lease -> lease.secret.equals(secret));
     }
 
     /**

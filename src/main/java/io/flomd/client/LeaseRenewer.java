@@ -196,15 +196,14 @@ final class LeaseRenewer {
         connection.onLeaseAnswer(answer -> lease.onAnswer(connection, answer));
         connection.onEnd(end -> changes.announce());
         for (String old : manager.abandoned()) {
-            if (old.equals(lease.secret)) {
-                // The lease was lost while this thread was connecting. Its holders may still be stopping, so it must
-                // not be revoked yet.
-                return;
-            }
+
             rpc.ask(connection, old, 0L, rpc.limit(connection));
             manager.forget(old);
         }
-        renew(connection);
+        // The lease may have been lost while this thread was connecting.
+        if (!lease.isOver()) {
+            renew(connection);
+        }
     }
 
     /** Opens or renews the lease. Throws if the server refuses. */
@@ -330,7 +329,7 @@ final class LeaseRenewer {
             finished = true;
         } catch (FlomException unconfirmed) {
             if (!manager.isClosing()) {
-                manager.abandon(lease.secret);
+                manager.abandon(lease.secret, System.nanoTime());
             } else if (hasOthers) {
                 avoided.add(connection.server());
                 return;

@@ -56,7 +56,12 @@ final class SessionClock {
             graceEndNanos = nowNanos + timeout.heartbeatNanos();
         }
         checkedNanos = nowNanos;
-        return nowNanos - confirmedNanos >= timeout.trustedNanos() && !isInGrace(nowNanos);
+        return !isTrusted(nowNanos) && !isInGrace(nowNanos);
+    }
+
+    /** Whether the last confirmation is so recent that no server can have released the locks for silence. */
+    boolean isTrusted(long nowNanos) {
+        return nowNanos - confirmedNanos < timeout.trustedNanos();
     }
 
     boolean isInGrace(long nowNanos) {

@@ -298,15 +298,31 @@ class ClientLeaseTest {
     @Test
     void endsLostLeaseOnServerOnceServerIsReachableAgain() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
-            List<LockLoss> losses = losses(client.acquire(REQUEST));
+            HeldLock lock = client.acquire(REQUEST);
             firstPlace.freeze();
             secondPlace.freeze();
-            await().atMost(LIMIT).until(() -> !losses.isEmpty());
+            await().atMost(LIMIT).until(() -> lock.timeToStop().equals(Optional.of(Duration.ZERO)));
             assertThat(first.applied).noneMatch(LeaseCommand.End.class::isInstance);
             firstPlace.thaw();
             secondPlace.thaw();
             client.acquire(REQUEST).release();
             assertThat(first.applied).anyMatch(LeaseCommand.End.class::isInstance);
+        }
+    }
+
+    @Test
+    void doesNotEndLostLeaseWhileItsHoldersMayStillBeStopping() throws Exception {
+        try (FlomClient client = client(Duration.ofSeconds(5))) {
+            HeldLock lost = client.acquire(REQUEST);
+            CompletableFuture<LockLoss> loss = new CompletableFuture<>();
+            lost.onLost(loss::complete);
+            firstPlace.freeze();
+            secondPlace.freeze();
+            loss.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            firstPlace.thaw();
+            secondPlace.thaw();
+            client.acquire(REQUEST);
+            assertThat(lost.timeToStop()).contains(Duration.ZERO);
         }
     }
 

@@ -2,6 +2,8 @@ package io.flomd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.cluster.ClusterSettings;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,5 +64,28 @@ class SessionClockTest {
     void leavesNoTimeToStopWhenTheServerIsSilentAfterASuspension() {
         assertThat(expiryFrom(600_000)).isEqualTo(610_000);
         assertThat(clock.stopByNanos()).isEqualTo(at(29_000));
+    }
+
+    @Test
+    void doesNotTrustTheSessionAfterASuspensionUntilTheServerAnswers() {
+        assertThat(clock.isTrusted(at(23_999))).isTrue();
+        assertThat(clock.isTrusted(at(24_000))).isFalse();
+        clock.onConfirmed(at(24_000));
+        assertThat(clock.isTrusted(at(24_001))).isTrue();
+    }
+
+    @Test
+    void endsBeforeAClusterReleasesTheLocksOfALostNode() {
+        assertThat(clock.endNanos() - START).isLessThan(ClusterSettings.LOSS_GRACE.toNanos());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 8100", "15, 9500", "16, 61600", "20, 62000"})
+    void shortHeartbeatIntervalDetectsSilenceBeforeTheSessionTimeout(int seconds, long answerMillis) {
+        ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1))
+                .answerTimeout(Duration.ofMinutes(1))
+                .heartbeat(Duration.ofSeconds(seconds))
+                .build();
+        assertThat(Duration.ofNanos(Heartbeat.answerNanos(settings))).hasMillis(answerMillis);
     }
 }
