@@ -140,7 +140,7 @@ flom:
     # If a node sends no heartbeat for this long, the cluster considers it lost, and releases the locks of its clients
     # 35 seconds later. The value must be at least 10 times the renew-interval and at least 4 times the
     # election-timeout. Allowed: 500ms to 10m
-    node-lease: 5s
+    node-lease: 10s
     # Interval between a node's heartbeats. Allowed: 10ms to 1m
     renew-interval: 500ms
     # If the followers receive no message from the leader for this long, they start an election. Allowed: 100ms to 1m

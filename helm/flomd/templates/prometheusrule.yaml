@@ -249,6 +249,16 @@ spec:
             summary: 'A node is barely renewing its lease in time'
             description: 'If its lease expires, the node disconnects its clients and their locks are lost.'
             {{- include "flomd.runbook" (list $ "FlomdLeaseNearEnd") }}
+        - alert: FlomdNodeStalled
+          expr: >-
+            max by (namespace, job) (flom_cluster_disk_stall_seconds{ {{- $series -}} }) >= 5
+            or sum by (namespace, job) (increase(flom_cluster_resignations_total{ {{- $series -}} }[10m])) > 0
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'A node is running but cannot do its work'
+            description: 'Its disk hangs, or it has resigned as the leader. Its log names the cause.'
+            {{- include "flomd.runbook" (list $ "FlomdNodeStalled") }}
         - alert: FlomdDiskNearFull
           expr: >-
             min by (namespace, job) (flom_cluster_disk_free_bytes{ {{- $series -}} }) < 536870912

@@ -19,7 +19,7 @@ public final class Worker {
     }
 
     static void work(Path file, long token, BooleanSupplier isHeld) throws IOException {
-        for (int step = 0; step < 6000 && isHeld.getAsBoolean(); step++) {
+        for (int step = 0; step < 9000 && isHeld.getAsBoolean(); step++) {
             Files.writeString(file, System.currentTimeMillis() + " " + token + "\n", StandardOpenOption.APPEND);
             if (Files.exists(Path.of(file + ".finish"))) {
                 Files.writeString(file, "done\n", StandardOpenOption.APPEND);

@@ -6,7 +6,7 @@ import { Client } from '../../node/src/index.js';
 const [name, file] = process.argv.slice(2);
 
 await new Client().withLock(name, { waitMs: 600_000 }, async ({ token, signal }) => {
-  for (let step = 0; step < 6000 && !signal.aborted; step++) {
+  for (let step = 0; step < 9000 && !signal.aborted; step++) {
     appendFileSync(file, `${Date.now()} ${token}\n`);
     if (existsSync(`${file}.finish`)) {
       appendFileSync(file, 'done\n');

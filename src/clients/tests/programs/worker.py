@@ -8,7 +8,7 @@ import flomd
 
 name, file = sys.argv[1:]
 with flomd.Client().lock(name, wait=600) as lock, open(file, "a", buffering=1) as steps:
-    for _ in range(6000):
+    for _ in range(9000):
         now = int(time.time() * 1000)
         if not lock.is_held():
             break

@@ -3,7 +3,7 @@
 trap '' TERM
 # Reading from an empty pipe pauses the job without starting a process for each step.
 exec 3<> <(:)
-while ((SECONDS < 600)); do
+while ((SECONDS < 900)); do
   echo "$((${EPOCHREALTIME/[.,]/} / 1000)) $FLOM_FENCING_TOKEN" >>"$1"
   if [ -e "$1.finish" ]; then
     echo 'done' >>"$1"

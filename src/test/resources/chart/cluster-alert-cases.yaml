@@ -135,6 +135,52 @@ tests:
       - eval_time: 10m
         alertname: FlomdLeaseNearEnd
         exp_alerts: []
+  # A disk hangs for a minute.
+  - interval: 30s
+    input_series:
+      - series: 'flom_cluster_disk_stall_seconds{namespace="locking",job="flomd",pod="flomd-0"}'
+        values: '0.25x4 30 60 0x30'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FlomdNodeStalled
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: FlomdNodeStalled
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+            exp_annotations:
+              summary: 'A node is running but cannot do its work'
+              description: 'Its disk hangs, or it has resigned as the leader. Its log names the cause.'
+      - eval_time: 15m
+        alertname: FlomdNodeStalled
+        exp_alerts: []
+  # A leader resigns.
+  - interval: 30s
+    input_series:
+      - series: 'flom_cluster_resignations_total{namespace="locking",job="flomd",pod="flomd-0"}'
+        values: '0x4 1x30'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FlomdNodeStalled
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: FlomdNodeStalled
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+            exp_annotations:
+              summary: 'A node is running but cannot do its work'
+              description: 'Its disk hangs, or it has resigned as the leader. Its log names the cause.'
+      - eval_time: 15m
+        alertname: FlomdNodeStalled
+        exp_alerts: []
   # A quarter of a gigabyte is left.
   - interval: 30s
     input_series:

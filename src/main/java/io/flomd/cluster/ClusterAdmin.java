@@ -31,6 +31,8 @@ public interface ClusterAdmin {
 
     Disk disk();
 
+    Stalls stalls();
+
     /**
      * Adds a node that has an empty data directory. If a member of the same name exists, it is removed first. Blocks
      * until the node has received the log and become a voter, which may take minutes.
@@ -80,4 +82,12 @@ public interface ClusterAdmin {
      * @param snapshotMillis time of the last snapshot, in milliseconds since the epoch; 0 if there is none
      */
     record Storage(long logBytes, long freeBytes, long snapshotBytes, long snapshotMillis) {}
+
+    /**
+     * The signs that a node is running but cannot do its work.
+     *
+     * @param diskMillis for how long the disk has completed none of the pending writes to the log
+     * @param resignations how often this process has given up leadership because it could not serve the other nodes
+     */
+    record Stalls(long diskMillis, long resignations) {}
 }

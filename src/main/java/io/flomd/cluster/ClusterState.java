@@ -412,7 +412,7 @@ final class ClusterState {
         public void onCloseNode(int number, long epoch) {
             KnownNode node = nodeInEpoch(number, epoch);
             if (node != null) {
-                endEpoch(node, false);
+                endEpoch(node, true);
             }
         }
 
@@ -505,12 +505,12 @@ final class ClusterState {
 
         private void lose(KnownNode node) {
             if (node.open) {
-                endEpoch(node, true);
+                endEpoch(node, false);
             }
         }
 
-        /** @param needsGrace whether the node's clients may still believe that they hold their locks */
-        private void endEpoch(KnownNode node, boolean needsGrace) {
+        /** @param isDisconnected whether the node has closed the connections of its clients in an orderly way */
+        private void endEpoch(KnownNode node, boolean isDisconnected) {
             node.open = false;
             long last = locks.lastSessionOf(node.number);
             if (locks.level() < LockTable.LEVEL_5) {
@@ -519,9 +519,9 @@ final class ClusterState {
             }
             // The sessions of earlier epochs keep their own grace period.
             long first = releases.lastCounterOf(node.number) + 1;
-            apply(new LockCommand.LoseSessions(node.number, first, last, needsGrace, wallMicros));
-            if (needsGrace && locks.hasSessions(node.number, first, last)) {
-                releases.add(node.number, last, monotonicMicros);
+            apply(new LockCommand.LoseSessions(node.number, first, last, true, wallMicros));
+            if (locks.hasSessions(node.number, first, last)) {
+                releases.add(node.number, last, isDisconnected, monotonicMicros);
             }
         }
     }

@@ -54,7 +54,7 @@ final class EntryOperations {
         void onCommands(int node, long epoch, long first, int count, SnapshotReader commands);
 
         /**
-         * Ends an epoch whose clients the node has disconnected in an orderly way, and releases their locks at once.
+         * Ends an epoch whose clients the node has disconnected in an orderly way, which shortens their grace period.
          */
         void onCloseNode(int node, long epoch);
 

@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
  * table level 5 on, and uses that state's monotonic time. Not thread-safe.
  */
 final class PendingReleases {
+    /**
+     * Clients that were disconnected need no time to notice the loss, so their grace period is divided by this number.
+     * The result outlasts the default of {@code flom --kill-after}.
+     */
+    private static final int DISCONNECTED_DIVISOR = 5;
+
     /** The releases in the order of the losses. A release never overtakes an earlier one. */
     private final Deque<Release> releases = new ArrayDeque<>();
 
@@ -20,8 +26,10 @@ final class PendingReleases {
     /** @param lastCounter the counter of the last session of the lost epoch */
     record Release(int node, long lastCounter, long dueMicros) {}
 
-    void add(int node, long lastCounter, long nowMicros) {
-        releases.add(new Release(node, lastCounter, nowMicros + graceMicros));
+    /** @param isDisconnected whether the node has closed the connections of the epoch in an orderly way */
+    void add(int node, long lastCounter, boolean isDisconnected, long nowMicros) {
+        long keptMicros = isDisconnected ? graceMicros / DISCONNECTED_DIVISOR : graceMicros;
+        releases.add(new Release(node, lastCounter, nowMicros + keptMicros));
     }
 
     /** Returns when the next release is due, or {@link Long#MAX_VALUE} if there is none. */

@@ -118,7 +118,8 @@ final class Quiescence {
         }
     }
 
-    private static boolean isUnused(TableCounts counts) {
+    /** Whether the table has no holders, waiters or leases. */
+    static boolean isUnused(TableCounts counts) {
         for (ResourceType type : ResourceType.values()) {
             for (LockMode mode : LockMode.values()) {
                 if (counts.holders(type, mode) > 0 || counts.waiters(type, mode) > 0) {

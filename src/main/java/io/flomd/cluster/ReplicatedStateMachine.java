@@ -1,6 +1,7 @@
 package io.flomd.cluster;
 
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * State that a {@link ReplicatedLog} keeps equal on all nodes. One thread at a time calls {@link #restore},
@@ -70,4 +71,20 @@ public interface ReplicatedStateMachine {
      * accepted. Must not block.
      */
     void onMessage(byte[] message);
+
+    /**
+     * Returns the latest sign that this state machine serves the other nodes, or null if it gives none. Never blocks.
+     */
+    default @Nullable Pulse pulse() {
+        return null;
+    }
+
+    /**
+     * Shows whether a leader does its work.
+     *
+     * @param count increases several times per lease time, as long as the heartbeats of other nodes are applied or are
+     *     not needed
+     * @param leaseMicros the node lease time. A node drops its clients if it is not served for most of this time
+     */
+    record Pulse(long count, long leaseMicros) {}
 }

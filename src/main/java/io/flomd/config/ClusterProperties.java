@@ -59,7 +59,7 @@ public record ClusterProperties(
         @DefaultValue("") @AllowedText(TextRule.SECRET) String secret,
         @DefaultValue("") @AllowedText(TextRule.BUNDLE) String bundle,
 
-        @DefaultValue("5s") @DurationMin(millis = 500) @DurationMax(minutes = 10)
+        @DefaultValue("10s") @DurationMin(millis = 500) @DurationMax(minutes = 10)
         Duration nodeLease,
 
         @DefaultValue("500ms") @DurationMin(millis = 10) @DurationMax(minutes = 1)

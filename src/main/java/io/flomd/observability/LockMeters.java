@@ -158,6 +158,15 @@ public enum LockMeters implements MeterDocumentation {
             GAUGE,
             "seconds",
             "How far this node's clock is ahead of the median of all members' clocks"),
+    CLUSTER_DISK_STALL(
+            "flom.cluster.disk.stall",
+            GAUGE,
+            "seconds",
+            "Time for which this node's disk has completed none of the pending writes to the Raft log"),
+    CLUSTER_RESIGNATIONS(
+            "flom.cluster.resignations",
+            COUNTER,
+            "Times that this node gave up leadership because it could not serve the other nodes"),
     CLUSTER_LOG_BYTES("flom.cluster.log", GAUGE, "bytes", "Disk space used by this node's log and snapshots"),
     CLUSTER_FREE_BYTES("flom.cluster.disk.free", GAUGE, "bytes", "Free space on the disk that holds the Raft log"),
     CLUSTER_SNAPSHOT_BYTES(

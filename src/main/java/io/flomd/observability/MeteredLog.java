@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Replicated log that counts and times its entries. */
 public final class MeteredLog implements ReplicatedLog {
@@ -112,6 +113,9 @@ public final class MeteredLog implements ReplicatedLog {
         meters.gauge(LockMeters.CLUSTER_MEMBERS, () -> log.status().members().size());
         meters.gauge(LockMeters.CLUSTER_MEMBERS_DIFFER, () -> differs(log.status(), configured) ? 1 : 0);
         meters.gauge(LockMeters.CLUSTER_CLOCK_DIFFERENCE, () -> log.clock().aheadMicros() / MICROS);
+        meters.gauge(LockMeters.CLUSTER_DISK_STALL, () -> log.stalls().diskMillis() / MILLIS);
+        meters.counter(
+                LockMeters.CLUSTER_RESIGNATIONS, log, node -> node.stalls().resignations());
         storage(meters, log, LockMeters.CLUSTER_LOG_BYTES, ClusterAdmin.Storage::logBytes);
         storage(meters, log, LockMeters.CLUSTER_FREE_BYTES, ClusterAdmin.Storage::freeBytes);
         storage(meters, log, LockMeters.CLUSTER_SNAPSHOT_BYTES, ClusterAdmin.Storage::snapshotBytes);
@@ -193,6 +197,11 @@ public final class MeteredLog implements ReplicatedLog {
         @Override
         public void onMessage(byte[] message) {
             machine.onMessage(message);
+        }
+
+        @Override
+        public @Nullable Pulse pulse() {
+            return machine.pulse();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.flomd.observability;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
 /**
@@ -39,6 +41,13 @@ public final class Meters {
     public SafeCounter counter(LockMeters meter, String... tagValues) {
         Counter counter = plainCounter(meter, tagValues);
         return new SafeCounter(counter, amount -> counter.increment((double) amount), failures);
+    }
+
+    /** Registers a counter whose value the source maintains. The registry refers to the source only weakly. */
+    <T> void counter(LockMeters meter, T source, ToDoubleFunction<T> count) {
+        FunctionCounter.builder(meter.getName(), source, count)
+                .description(meter.description())
+                .register(registry);
     }
 
     private Counter plainCounter(LockMeters meter, String... tagValues) {

@@ -91,7 +91,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             MembershipProbe probe,
             MembershipChanges changes,
             StaleConnectionMonitor connections,
-            MemberClocks clocks) {}
+            MemberClocks clocks,
+            StallMonitor stalls) {}
 
     /**
      * Opens the data directory.
@@ -167,7 +168,16 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         });
         MembershipChanges changes =
                 new MembershipChanges(settings.electionTimeout(), node, links, membership, machine, clocks);
-        return new Running(node, machine, snapshots, membership, probe, changes, connections, clocks);
+        return new Running(
+                node,
+                machine,
+                snapshots,
+                membership,
+                probe,
+                changes,
+                connections,
+                clocks,
+                new StallMonitor(node, machine));
     }
 
     private RatisNode startRatis(RatisStateMachine adapter) throws IOException {
@@ -193,6 +203,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             started.probe.onLogClosed();
         }
         started.connections.start();
+        started.stalls.start();
         started.clocks.start(started.changes::transferLeadership);
         started.probe.start(started.clocks::onElected);
     }
@@ -328,7 +339,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
 
     @Override
     public @Nullable String problem() {
-        String problem = requireRunning().probe.problem();
+        String hanging = requireRunning().stalls.problem();
+        String problem = hanging == null ? requireRunning().probe.problem() : hanging;
         return problem == null && status().leader() == null
                 ? "the cluster has no leader: a majority of the members must be running and able to reach each other"
                 : problem;
@@ -337,6 +349,11 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     @Override
     public Clock clock() {
         return requireRunning().clocks.clock();
+    }
+
+    @Override
+    public Stalls stalls() {
+        return requireRunning().stalls.stalls();
     }
 
     @Override
@@ -467,6 +484,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         Running current = running;
         try {
             if (current != null) {
+                current.stalls.close();
                 current.clocks.close();
                 current.changes.transferLeadership();
                 current.connections.close();

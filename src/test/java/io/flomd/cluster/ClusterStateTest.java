@@ -311,13 +311,19 @@ class ClusterStateTest {
     }
 
     @Test
-    void releasesOnlyCurrentEpochWhenNodeShutsDown() {
+    void givesDisconnectedClientsTimeToStopWhenNodeShutsDown() {
+        beginWithHolder(5);
+        table.apply(1, entry(1, 10, close(1, 1), open("a", 2)));
+        requireReleaseAt(1, 10 + 7_000_000, "r");
+    }
+
+    @Test
+    void keepsGracePeriodOfEarlierEpochWhenNodeShutsDown() {
         beginWithHolder(5);
         table.apply(1, entry(1, 10, open("a", 2), commands(1, 2, 1, locks(1, 2, "s")), close(1, 1)));
-        assertThat(held()).containsExactly("r", "s");
         table.apply(1, entry(1, 20, close(1, 2), open("a", 3)));
-        assertThat(held()).containsExactly("r");
         requireReleaseAt(1, 10 + GRACE, "r");
+        assertThat(held()).isEmpty();
     }
 
     @Test

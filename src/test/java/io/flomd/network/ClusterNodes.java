@@ -154,6 +154,11 @@ public final class ClusterNodes implements AutoCloseable {
         lan.setForwarding(host, "eth0", false);
     }
 
+    /** Undoes {@link #isolate}. */
+    public void reconnect(Host host) {
+        lan.setForwarding(host, "eth0", true);
+    }
+
     /** Returns the addresses of all nodes as a comma-separated list for clients, with the given node first. */
     String addresses(String first) {
         return Stream.concat(Stream.of(first), others(first).stream())

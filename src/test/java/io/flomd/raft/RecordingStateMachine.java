@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A state machine that records the entries as text. It ignores duplicates, because callers may repeat a proposal whose
@@ -34,6 +35,9 @@ class RecordingStateMachine implements ReplicatedStateMachine {
 
     /** Whether {@link #setRemoval} takes effect. */
     volatile BooleanSupplier mayBar = () -> true;
+
+    /** The sign of life that this state machine gives, if any. */
+    volatile Supplier<Pulse> pulses = () -> null;
 
     final AtomicInteger attemptsToBar = new AtomicInteger();
 
@@ -112,6 +116,11 @@ class RecordingStateMachine implements ReplicatedStateMachine {
     @Override
     public void onMessage(byte[] message) {
         messages.add(new String(message, StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public Pulse pulse() {
+        return pulses.get();
     }
 
     synchronized List<String> entries() {

@@ -125,6 +125,11 @@ class ClusterHandlersTest {
         private volatile CountDownLatch others = new CountDownLatch(0);
 
         @Override
+        public Stalls stalls() {
+            return new Stalls(0, 0);
+        }
+
+        @Override
         public LogStatus status() {
             return new LogStatus(LogStatus.Role.LEADER, 1, leader, 1, 1, members);
         }

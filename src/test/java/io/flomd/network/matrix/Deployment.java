@@ -8,6 +8,7 @@ import io.flomd.network.PackagedService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -37,7 +38,10 @@ final class Deployment implements AutoCloseable {
         nodes = new ClusterNodes(
                 folder,
                 cell.layout(),
-                List.of("LD_PRELOAD=" + programs.hangingDisk(), "HANGING_DISK=" + hangingDiskLink()),
+                List.of(
+                        "LD_PRELOAD=" + programs.hangingDisk(),
+                        "HANGING_DISK=" + hangingDiskLink(),
+                        "SLOW_DISK=" + slowDiskLink()),
                 PackagedService.arguments(),
                 "--server.address=0.0.0.0",
                 "--flom.admin.token-directory=",
@@ -89,6 +93,16 @@ final class Deployment implements AutoCloseable {
 
     void hangDisk(String node) throws IOException {
         Files.createSymbolicLink(hangingDiskLink(), nodes.directory(node).toRealPath());
+    }
+
+    /** Makes every flush to the disk of every node take this long. */
+    void slowDisks(Duration delay) throws IOException {
+        Files.deleteIfExists(slowDiskLink());
+        Files.createSymbolicLink(slowDiskLink(), Path.of(Long.toString(delay.toMillis())));
+    }
+
+    private Path slowDiskLink() {
+        return folder.resolve("slow-disk");
     }
 
     private Path hangingDiskLink() {

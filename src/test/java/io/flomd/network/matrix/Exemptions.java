@@ -20,8 +20,7 @@ final class Exemptions {
                 when(client.hasLease() || cell.proxied(), "A frozen job cannot stop until it resumes.");
             case REVOCATION -> Optional.of("A revocation does not wait for the holder.");
             case PROXY_DIES -> when(!client.hasLease(), "The server cannot tell a dead proxy from a dead client.");
-            case FOLLOWER_STOPPED, LEADER_STOPPED ->
-                when(!client.hasLease(), "A node releases the locks of the connections that it closes.");
+
             case SERVER_RESTARTS -> when(cell.layout() == Layout.IN_MEMORY, "The server has forgotten the holder.");
             default -> Optional.empty();
         };
@@ -30,10 +29,6 @@ final class Exemptions {
     /** Returns the cell's known defect. A cell that no longer shows it fails, so that the entry is removed. */
     static Optional<Defect> defect(Cell cell) {
         return switch (cell.fault()) {
-            case LEADER_DISK_HANGS ->
-                Optional.of(new Defect(
-                        "A leader whose disk hangs stays in office, so the healthy nodes drop their clients.",
-                        Set.of(Violation.LOST_LOCK)));
             case SERVER_RESTARTS ->
                 when(
                         cell.layout() == Layout.IN_MEMORY,

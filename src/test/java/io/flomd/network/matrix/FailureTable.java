@@ -46,11 +46,12 @@ final class FailureTable {
                     FOLLOWER_FROZEN,
                     FOLLOWER_LOSES_POWER,
                     FOLLOWER_MUTED,
+                    OWN_DISK_HANGS,
                     LEADER_KILLED,
                     LEADER_FROZEN,
                     LEADER_LOSES_POWER,
                     LEADER_MUTED -> read("node is killed", cell, client);
-            case FOLLOWER_DISK_HANGS, LEADER_DISK_HANGS -> Promise.UNAFFECTED;
+            case FOLLOWER_DISK_HANGS, LEADER_DISK_HANGS, LEADER_PORT_BLOCKED -> read("Another node", cell, client);
         };
     }
 

@@ -18,13 +18,15 @@ enum Fault {
     FOLLOWER_LOSES_POWER(Target.FOLLOWER),
     FOLLOWER_MUTED(Target.FOLLOWER),
     FOLLOWER_STOPPED(Target.FOLLOWER),
+    OWN_DISK_HANGS(Target.FOLLOWER),
     LEADER_KILLED(Target.LEADER),
     LEADER_FROZEN(Target.LEADER),
     LEADER_LOSES_POWER(Target.LEADER),
     LEADER_MUTED(Target.LEADER),
     LEADER_STOPPED(Target.LEADER),
     FOLLOWER_DISK_HANGS(Target.OTHER_NODE),
-    LEADER_DISK_HANGS(Target.OTHER_NODE);
+    LEADER_DISK_HANGS(Target.OTHER_NODE),
+    LEADER_PORT_BLOCKED(Target.OTHER_NODE);
 
     /** What a fault strikes. Except for {@code OTHER_NODE}, a server is the one to which the holders are connected. */
     enum Target {
@@ -75,6 +77,13 @@ enum Fault {
             case FOLLOWER_DISK_HANGS ->
                 site.hangDisk(nodes.others(node, nodes.leader()).get(0));
             case LEADER_DISK_HANGS -> site.hangDisk(nodes.leader());
+            case OWN_DISK_HANGS -> site.hangDisk(node);
+            case LEADER_PORT_BLOCKED ->
+                nodes.host(nodes.leader())
+                        .run(
+                                "nft",
+                                "add table ip fault; add chain ip fault in { type filter hook input priority 0; };"
+                                        + " add rule ip fault in tcp dport 28016 drop");
         }
     }
 }

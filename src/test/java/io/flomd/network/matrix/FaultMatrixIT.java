@@ -24,7 +24,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("system")
 class FaultMatrixIT {
     private static final String FIXED_PART = String.join(
-            "|", "three-nodes/direct/follower-loses-power/holding", "in-memory/direct/client-killed/holding");
+            "|",
+            "three-nodes/direct/follower-loses-power/holding",
+            "three-nodes/direct/leader-disk-hangs/holding",
+            "in-memory/direct/client-killed/holding");
 
     private static final String SELECTION = System.getProperty("matrix", FIXED_PART);
     private static final int ROUNDS = Integer.getInteger("matrix.rounds", 1);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * A client process that runs one job under a lock. Ten times per second, the job appends the time in epoch milliseconds
  * and its fencing token to a file. Once a file with the suffix {@code .finish} exists, the job appends {@code done} and
- * returns. It gives up after ten minutes.
+ * returns. It gives up after fifteen minutes.
  */
 final class Job {
     static final Duration START_LIMIT = Duration.ofMinutes(3);
