@@ -57,6 +57,9 @@ final class ClusterSimulation implements Servers, LogWitness {
     /** Whether a node is being replaced. While this is true, no other node may lose its disk. */
     private boolean isReplacing;
 
+    /** The factor by which faults are shorter and more frequent than usual. */
+    private int pace = 1;
+
     private int replaced;
     private int quiescentVictims;
     private int maxHoldMicros = MAX_HOLD_MICROS;
@@ -205,6 +208,16 @@ final class ClusterSimulation implements Servers, LogWitness {
         return this;
     }
 
+    /**
+     * Makes faults brief, and makes faults and snapshots frequent. Nodes then install snapshots while their leases are
+     * valid, and messages outlive the process or the term that sent them.
+     */
+    ClusterSimulation withBriefFaults() {
+        pace = 8;
+        Arrays.stream(logs).forEach(log -> log.snapshotSpacing /= pace);
+        return this;
+    }
+
     /** Adds clients that use leases and send each request to a random node. */
     ClusterSimulation withLeases() {
         return addLeasedClients(EARLY_START_MICROS);
@@ -285,6 +298,7 @@ final class ClusterSimulation implements Servers, LogWitness {
             nodes[node].maxLevel = LockTable.NEWEST_LEVEL;
         }
         logs[node] = new RaftNode(node, logs, nodes[node].time, links, random, this, disk, votes);
+        logs[node].snapshotSpacing /= pace;
         if (hasWrongClock) {
             logs[node].onElected = elected -> new RaftClocks(logs, links).compare(node, nodes[node].time);
         }
@@ -313,6 +327,9 @@ final class ClusterSimulation implements Servers, LogWitness {
             if (!node.isReady() || node.connections() > 0 || node.level() != LockTable.NEWEST_LEVEL) {
                 throw new AssertionError(node + " is not as before: " + Arrays.toString(nodes));
             }
+        }
+        if (!Arrays.stream(logs).allMatch(RaftNode::hasVote)) {
+            throw new AssertionError("a node that lost its disk has not regained its vote");
         }
         return this;
     }
@@ -362,20 +379,20 @@ final class ClusterSimulation implements Servers, LogWitness {
         }
         // If faults affect only one node, each fault is repaired before the next one is injected. Otherwise, faults may
         // overlap.
-        scheduler.after(all ? random.nextInt(6_000_000) : 16_000_000, this::injectFault);
+        scheduler.after(all ? random.nextInt(6_000_000 / pace) : 16_000_000, this::injectFault);
     }
 
     private void freeze(int node) {
         if (nodes[node].isRunning()) {
             nodes[node].time.freeze();
-            scheduler.after(random.nextInt(10_000_000), nodes[node].time::thaw);
+            scheduler.after(random.nextInt(10_000_000 / pace), nodes[node].time::thaw);
         }
     }
 
     private void sleep(int node) {
         if (nodes[node].isRunning()) {
             nodes[node].time.sleep();
-            scheduler.after(random.nextInt(10_000_000), nodes[node].time::thaw);
+            scheduler.after(random.nextInt(10_000_000 / pace), nodes[node].time::thaw);
         }
     }
 
@@ -384,7 +401,7 @@ final class ClusterSimulation implements Servers, LogWitness {
             nodes[node].kill();
             RaftNode ended = logs[node];
             ended.close();
-            scheduler.after(random.nextInt(3_000_000), () -> {
+            scheduler.after(random.nextInt(3_000_000 / pace), () -> {
                 // Do not restart the node if it has been replaced in the meantime.
                 if (logs[node] == ended) {
                     start(node, disk, votes);
@@ -431,7 +448,7 @@ final class ClusterSimulation implements Servers, LogWitness {
     }
 
     private void healLater() {
-        scheduler.after(random.nextInt(12_000_000), links::heal);
+        scheduler.after(random.nextInt(12_000_000 / pace), links::heal);
     }
 
     private void heal() {

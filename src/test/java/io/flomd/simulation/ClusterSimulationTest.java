@@ -22,6 +22,13 @@ class ClusterSimulationTest {
     }
 
     @Test
+    void locksStaySafeUnderBriefAndFrequentFaults() {
+        Seeds.checkEach(
+                SIMULATIONS / 4,
+                random -> new ClusterSimulation(random, 3, -1).withBriefFaults().run());
+    }
+
+    @Test
     void locksStaySafeWhileNodesHaveDifferentLeaseSettings() {
         Seeds.checkEach(
                 SIMULATIONS,

@@ -56,6 +56,8 @@ final class RaftNode implements ReplicatedLog {
     private boolean closed;
     /** The action that runs when this node wins an election. */
     Consumer<RaftNode> onElected = RaftNode::lead;
+    /** The mean number of ticks between snapshots, and the limit on the older entries that a snapshot leaves. */
+    int snapshotSpacing = 100;
 
     /** @param votes false for a node with a new disk */
     RaftNode(
@@ -140,15 +142,13 @@ final class RaftNode implements ReplicatedLog {
             } else {
                 follow(disk.term, -1);
             }
+        } else if (!votes) {
+            votes = mayVoteAgain();
+            disk.vote = votes ? leader : -1;
         } else if (now() >= deadlineMicros) {
-            if (votes) {
-                askForVotes(true);
-            } else {
-                votes = mayVoteAgain();
-                disk.vote = votes ? leader : -1;
-            }
+            askForVotes(true);
         }
-        if (random.nextInt(100) == 0) {
+        if (random.nextInt(snapshotSpacing) == 0) {
             takeSnapshot();
         }
         time.after(TICK_MICROS, this::tick);
@@ -477,7 +477,7 @@ final class RaftNode implements ReplicatedLog {
             }
             time.after(random.nextInt(20_000), () -> continueSnapshot(index, term, rest, segments));
         } else {
-            disk.keep(new Snapshot(index, term, List.copyOf(segments)), random.nextInt(100));
+            disk.keep(new Snapshot(index, term, List.copyOf(segments)), random.nextInt(snapshotSpacing));
         }
     }
 

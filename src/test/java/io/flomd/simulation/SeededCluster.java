@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public enum SeededCluster implements LongFunction<@Nullable String> {
     WITH_FAULTS((random, seed) -> new ClusterSimulation(random, 3, seed % 3 == 0 ? random.nextInt(3) : -1)),
+    WITH_BRIEF_FAULTS((random, seed) -> new ClusterSimulation(random, 3, -1).withBriefFaults()),
     WITH_WRONG_CLOCK((random, seed) -> new ClusterSimulation(random, 3, random.nextInt(3)).withWrongClock()),
     WITH_LEASES((random, seed) -> new ClusterSimulation(random, 3, -1).withLeases()),
     WITH_RARE_CLIENTS((random, seed) ->
