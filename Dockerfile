@@ -56,13 +56,14 @@ RUN for command in flom flomd flomd-health flomd-ready; do ln -s /opt/flomd/bin/
  && mkdir -p /config && ln -s /config /opt/flomd/config \
  && echo 'flomd:x:10001:10001:flomd:/opt/flomd:/usr/sbin/nologin' >>/etc/passwd \
  && echo 'flomd:x:10001:' >>/etc/group \
+ && mkdir -p /var/lib/flomd && chown 10001:10001 /var/lib/flomd \
  && /opt/flomd/bin/flom-archive && /opt/flomd/bin/flomd-archive && chmod a+r /opt/flomd/lib/flom.*
 
 # The ports for lock clients, HTTP, the other nodes of a cluster, and multicast discovery.
 EXPOSE 28015/tcp 8080/tcp 28016/tcp 28015/udp
 
 # The IDs are numeric so that Kubernetes can verify that the user is not root. The container writes only to /tmp, which
-# holds the JVM's temporary files and the token for flom --console.
+# holds the JVM's temporary files and the token for flom --console, and to its data directory.
 USER 10001:10001
 # The service reads application.yml from this directory. Settings in /config/application.yml take precedence.
 WORKDIR /opt/flomd

@@ -120,8 +120,8 @@ flom:
     members: ""
     # Name of this node in the member list. Allowed: empty (no cluster), or at most 63 letters, digits and hyphens
     node: ""
-    # Directory for this node's Raft log and snapshots. It must be on a persistent disk.
-    # Allowed: empty (none), or the path of a file
+    # Directory for this node's Raft log and snapshots. It must be on a persistent disk. Without members, this setting
+    # alone makes a single server persistent. Allowed: empty (none), or the path of a file
     data-directory: ""
     # Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false once the
     # cluster is running. Allowed: true or false
@@ -129,7 +129,8 @@ flom:
     # Port for traffic between nodes, unless the member list specifies one. Allowed: 1 to 65535
     port: 28016
     # Address on which this node accepts connections from other nodes. By default, the node listens on its own address
-    # from the member list. Allowed: empty, a host name or an IP address
+    # from the member list, or on all addresses if only its own name resolves to loopback.
+    # Allowed: empty, a host name or an IP address
     listen-address: ""
     # Shared secret of at least 16 characters, which authenticates the nodes. Either this secret or an SSL bundle is
     # required unless the cluster uses only loopback addresses. Allowed: empty (none), or at least 16 characters

@@ -150,6 +150,7 @@ interface LockEvent {
   waitedMillis?: number;
   heldMillis?: number;
   reason?: string;
+  cause?: string;
   details?: string;
   priority?: number;
   purpose?: string;
@@ -239,6 +240,7 @@ interface Cluster {
   leader?: string;
   leaseLeftMillis: number;
   members: ClusterNode[];
+  spareNodes: number;
 }
 
 interface ClusterNode {
@@ -247,5 +249,6 @@ interface ClusterNode {
   votes: boolean;
   leads: boolean;
   answers?: boolean;
+  serves: boolean;
   entriesBehind?: number;
 }

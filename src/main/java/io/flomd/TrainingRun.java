@@ -46,7 +46,8 @@ public final class TrainingRun {
         }
         // The standalone server runs last, because once Spring has switched to the generated bean definitions, it uses
         // them for the rest of the process.
-        try (ConfigurableApplicationContext server = FlomApplication.run(true, settings("--flom.cluster.members="))) {
+        try (ConfigurableApplicationContext server =
+                FlomApplication.run(true, settings("--flom.cluster.members=", "--flom.cluster.data-directory="))) {
             exercise(server);
         }
     }

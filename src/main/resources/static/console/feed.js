@@ -36,6 +36,18 @@ const KINDS = {
 };
 
 /**
+ * The label, the CSS colour class and the explanation for a hold that its holder did not release. Revocations and expiries are missing here,
+ * because they have an event of their own.
+ *
+ * @type {Record<string, [string, string, string]>}
+ */
+const ENDS = {
+  disconnected: ['lost', 'bad', 'connection lost'],
+  'node-lost': ['lost', 'bad', 'node lost'],
+  unused: ['did not use', '', 'not all locks were granted'],
+};
+
+/**
  * The label for each reason why a lock can expire.
  *
  * @type {Record<string, string>}
@@ -76,7 +88,7 @@ export const isShown = (event) => Object.hasOwn(KINDS, event.kind);
  *
  * @param {Told} event
  */
-const matters = (event) => Boolean(event.waitedMillis) || !['granted', 'released'].includes(event.kind);
+const matters = (event) => Boolean(event.waitedMillis || event.cause) || !['granted', 'released'].includes(event.kind);
 
 /**
  * Shows events, one in each row.
@@ -96,14 +108,15 @@ function eventRow(event) {
     <span class="did ${colour}">${word}</span>
     <span class="what">${name ? resourceName(name) : nothing}</span>
     <span class="detail">${event.mode && event.mode !== 'EX' ? html`${mode(event.mode)} ` : nothing}${tag(event.priority && `priority ${event.priority}`)}${
-  tag(event.locks && `1 of ${event.locks} locks`)}${tag(event.requested && 'under reservation')}${reason([...causes(event), event.purpose].filter(Boolean).join(' · '))}</span></li>`;
+  tag(event.locks && `1 of ${event.locks} locks`)}${tag(event.requested && 'under reservation')}${reason([ENDS[event.cause ?? '']?.[2], ...causes(event), event.purpose].filter(Boolean).join(' · '))}</span></li>`;
 }
 
 /**
  * @param {Told} event
  * @returns {[string, string]}
  */
-function verb({ kind, resource, reason: cause }) {
+function verb({ kind, resource, reason: cause, cause: end }) {
+  if (end) return [ENDS[end]?.[0] ?? 'no longer holds', ENDS[end]?.[1] ?? ''];
   if (!resource && kind === 'expired') return ['lost its lease', 'bad'];
   if (!resource && kind === 'revoked') return ['lost its session', 'bad'];
   if (kind === 'refused' && cause === 'busy') return ['skipped', ''];

@@ -23,6 +23,7 @@ const ENDS = {
   revoked: ['Revoked', true],
   expired: ['Hold time exceeded', true],
   'not-renewed': ['Lease expired', true],
+  disconnected: ['Connection lost', true],
   'node-lost': ['Node lost', true],
 };
 

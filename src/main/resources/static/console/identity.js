@@ -1,8 +1,9 @@
 /** Shows the environment and the health of the server. */
 import { html, nothing, ref } from './lit.js';
 import { isAway } from './contact.js';
-import { age, duration, moment } from './format.js';
-import { info } from './state.js';
+import { age, counted, duration, moment } from './format.js';
+import { isDown } from './nodes.js';
+import { cluster, info } from './state.js';
 import { visible } from './text.js';
 
 /** Returns a label for the state of the server, a CSS colour class, and an explanation. */
@@ -14,6 +15,8 @@ export function health() {
     return { word: `Cut off for ${duration(info.cutOffMillis)}`, colour: 'bad', meaning: 'This node cannot reach its cluster. It shows the last known state of the locks.' };
   }
   if (!info.ready) return { word: 'Not ready', colour: 'bad', meaning: 'The server is not accepting lock clients.' };
+  const down = cluster?.members.filter(isDown).map(({ name }) => name) ?? [];
+  if (down.length) return { word: `${counted(down.length, 'node')} down`, colour: 'warn', meaning: `The cluster is running without ${down.join(' and ')}.` };
   return { word: 'Ready', colour: 'good', meaning: `The server is granting locks. Up for ${age(info.startedAt)}, since ${moment(info.startedAt)}.` };
 }
 

@@ -14,6 +14,7 @@ import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.Spliterators;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -54,6 +55,9 @@ final class ClusterState {
 
     private static final int LEASES_LEVEL = 2;
 
+    /** A smaller difference between the two clocks is ordinary drift. */
+    private static final long MIN_OUTAGE_MICROS = 1_000_000;
+
     private final Listener listener;
     /** The known nodes, ordered by their numbers, which start at 1. */
     private final List<KnownNode> nodes = new ArrayList<>();
@@ -84,6 +88,9 @@ final class ClusterState {
     interface Listener extends EngineObserver {
         /** Called when the current entry starts a consistency check. */
         default void onCheck(long number) {}
+
+        /** Called when the lease of the node with this member id has expired. */
+        default void onExpired(String node) {}
 
         default void onDigest(String node, long check, long digest) {}
     }
@@ -179,11 +186,13 @@ final class ClusterState {
             return false;
         }
         long previousTerm = term;
+        long previousOffsetMicros = locks.nowMicros() - monotonicMicros;
         if (start != null && logTerm != term) {
             begin(head, start);
         }
         monotonicMicros = Math.max(monotonicMicros, termZeroMicros + head.elapsedMicros());
         if (!isUnshared()) {
+            countOutage(head.wallMicros() - monotonicMicros - previousOffsetMicros, head.wallMicros());
             tick(head.wallMicros(), head.elapsedMicros());
             releaseDue(head.wallMicros());
         }
@@ -235,6 +244,18 @@ final class ClusterState {
                 locks.level() < LEASES_LEVEL
                         ? new LockCommand.Tick(wallMicros)
                         : new LockCommand.Tick(wallMicros, monotonicMicros, elapsedMicros >= leaseMicros));
+    }
+
+    /**
+     * Makes keep times count a period without a leader. Only the wall clock can measure it, which is acceptable because
+     * a wrong keep time takes no lock from its holder.
+     *
+     * @param outageMicros how much further the wall clock has advanced than the monotonic time since the previous entry
+     */
+    private void countOutage(long outageMicros, long wallMicros) {
+        if (outageMicros >= MIN_OUTAGE_MICROS && locks.level() >= LockTable.LEVEL_5) {
+            apply(new LockCommand.CountOutage(outageMicros, wallMicros));
+        }
     }
 
     /** Releases the locks of the lost epochs whose grace period is over. */
@@ -303,6 +324,11 @@ final class ClusterState {
 
     long lossGraceMicros() {
         return releases.graceMicros;
+    }
+
+    /** Returns the member ids of the nodes that may have clients. */
+    Set<String> openNodes() {
+        return nodes.stream().filter(node -> node.open).map(node -> node.id).collect(Collectors.toSet());
     }
 
     List<KnownNode> nodes() {
@@ -405,6 +431,7 @@ final class ClusterState {
             // node.
             if (node != null && node.leaseEndMicros <= monotonicMicros && !isUnshared()) {
                 lose(node);
+                listener.onExpired(node.id);
             }
         }
 
@@ -519,7 +546,7 @@ final class ClusterState {
             }
             // The sessions of earlier epochs keep their own grace period.
             long first = releases.lastCounterOf(node.number) + 1;
-            apply(new LockCommand.LoseSessions(node.number, first, last, true, wallMicros));
+            apply(new LockCommand.LoseSessions(node.number, first, last, wallMicros));
             if (locks.hasSessions(node.number, first, last)) {
                 releases.add(node.number, last, isDisconnected, monotonicMicros);
             }

@@ -1,6 +1,9 @@
 package io.flomd.cluster;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaseLeftMicros the remaining time of this node's membership lease
  * @param isQuiescent whether the node has stopped its heartbeats because the cluster is idle
  * @param unappliedCommands the number of commands from this node's clients that have not been applied yet
- * @param openNodes the number of nodes that may have clients
+ * @param openNodes the member ids of the nodes that may have clients
  * @param tables the number of distinct lock tables in the last consistency check: 1 if all were equal, and 0 before the
  *     first check
  */
@@ -20,7 +23,7 @@ public record ClusterStatus(
         boolean isQuiescent,
         int unappliedCommands,
         long unappliedBytes,
-        int openNodes,
+        Set<String> openNodes,
         Levels levels,
         int tables) {
     /**
@@ -37,5 +40,18 @@ public record ClusterStatus(
 
     public boolean isReady() {
         return unready == null;
+    }
+
+    /**
+     * Returns how many more nodes may stop without ending the majority. A voter counts only if it responds and serves
+     * clients, because a node can respond although its log makes no progress.
+     */
+    public int spareNodes(LogStatus log) {
+        List<LogStatus.Member> voters =
+                log.members().stream().filter(LogStatus.Member::votes).toList();
+        long healthy = voters.stream()
+                .filter(voter -> !Objects.equals(voter.answers(), false) && openNodes.contains(voter.id()))
+                .count();
+        return isReady() && log.leader() != null ? (int) Math.max(0, healthy - (voters.size() / 2 + 1)) : 0;
     }
 }

@@ -38,7 +38,7 @@ public record LogStatus(
      * @param id see {@link MemberIds}
      * @param address the host and port on which the member listens for other nodes
      * @param votes whether the member counts towards a majority
-     * @param answers whether the member is responding to the leader, or null if that is unknown
+     * @param answers whether the member is responding to this node, or null if that is unknown
      * @param entriesBehind the number of committed entries that the member has not received, or null if that is
      *     unknown. For the local node, it is the number of committed entries that have not been applied
      */

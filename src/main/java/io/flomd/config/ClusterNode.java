@@ -29,6 +29,8 @@ import io.flomd.tls.PeerNames;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -83,7 +85,7 @@ final class ClusterNode implements AutoCloseable {
             BuildInfo build,
             ObjectProvider<Drain> drain,
             FatalErrorHandler fatalErrors) {
-        name = cluster.node();
+        name = cluster.own().name();
         tls = cluster.bundle().isEmpty() ? null : tls(cluster, bundles, meters);
         try {
             // The commit is included because two builds may have the same version.
@@ -141,16 +143,24 @@ final class ClusterNode implements AutoCloseable {
     private static NodeSettings settings(ClusterProperties cluster, String release) {
         NodeAddress own = cluster.own();
         return new NodeSettings(
-                cluster.node(),
+                own.name(),
                 cluster.addresses(),
                 Path.of(cluster.dataDirectory()),
                 cluster.bootstrap(),
-                cluster.listenAddress().isEmpty() ? own.host() : cluster.listenAddress(),
+                cluster.listenHost(ClusterNode::resolvesToLoopback),
                 own.port(),
                 cluster.electionTimeout(),
                 cluster.maxClockDifference(),
                 snapshotBytes(cluster.snapshotBytes(), Runtime.getRuntime().maxMemory()),
                 new NodeSettings.Release(release, LockTable.NEWEST_LEVEL));
+    }
+
+    private static boolean resolvesToLoopback(String host) {
+        try {
+            return InetAddress.getAllByName(host)[0].isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
     }
 
     static ReloadingTls<Certificates> tls(ClusterProperties cluster, SslBundles bundles, Meters meters) {

@@ -9,25 +9,28 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.hibernate.validator.constraints.Range;
 import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings of a node in a Raft cluster. If {@code members} is empty, the server runs standalone and keeps its locks
- * only in memory.
+ * Settings of a node in a Raft cluster. A data directory without members makes a single server persistent. Without
+ * either, the server runs standalone and keeps its locks only in memory.
  *
  * @param members Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new
  *     cluster needs an odd number of nodes.
  * @param node Name of this node in the member list.
- * @param dataDirectory Directory for this node's Raft log and snapshots. It must be on a persistent disk.
+ * @param dataDirectory Directory for this node's Raft log and snapshots. It must be on a persistent disk. Without
+ *     members, this setting alone makes a single server persistent.
  * @param bootstrap Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false
  *     once the cluster is running.
  * @param port Port for traffic between nodes, unless the member list specifies one.
  * @param listenAddress Address on which this node accepts connections from other nodes. By default, the node listens on
- *     its own address from the member list.
+ *     its own address from the member list, or on all addresses if only its own name resolves to loopback.
  * @param secret Shared secret of at least 16 characters, which authenticates the nodes. Either this secret or an SSL
  *     bundle is required unless the cluster uses only loopback addresses.
  * @param bundle Spring SSL bundle that authenticates the nodes, as an alternative to the shared secret.
@@ -81,14 +84,19 @@ public record ClusterProperties(
         long snapshotBytes) {
     private static final int MAX_MEMBERS = 7;
 
+    /** A persistent single server. Its name does not depend on its host, and port 0 means that it opens none. */
+    private static final NodeAddress SINGLE_SERVER = new NodeAddress("n1", "127.0.0.1:0");
+
     /** Whether this server is a cluster node. A cluster may consist of a single node. */
     boolean isOn() {
-        return !members.isEmpty();
+        return !members.isEmpty() || !dataDirectory.isEmpty();
     }
 
     /** Returns the members with their ports, ordered by name. */
     List<NodeAddress> addresses() {
-        return members.stream().map(this::address).sorted().toList();
+        return members.isEmpty()
+                ? List.of(SINGLE_SERVER)
+                : members.stream().map(this::address).sorted().toList();
     }
 
     private NodeAddress address(String member) {
@@ -100,7 +108,7 @@ public record ClusterProperties(
 
     NodeAddress own() {
         return addresses().stream()
-                .filter(member -> member.name().equals(node))
+                .filter(member -> members.isEmpty() || member.name().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new StartException(
                         "flom.cluster.node = " + node + ": must be one of the names in flom.cluster.members: "
@@ -109,10 +117,10 @@ public record ClusterProperties(
 
     /** Rejects settings that contradict each other. */
     void check() {
-        if (isOn()) {
-            checkNode();
-        } else {
+        if (members.isEmpty()) {
             checkNoNode();
+        } else {
+            checkNode();
         }
     }
 
@@ -123,14 +131,14 @@ public record ClusterProperties(
     private void checkNoNode() {
         Map<String, String> nodeSettings = new LinkedHashMap<>();
         nodeSettings.put("node", node);
-        nodeSettings.put("data-directory", dataDirectory);
+
         nodeSettings.put("secret", secret);
         nodeSettings.put("bundle", bundle);
         nodeSettings.values().removeIf(String::isEmpty);
         if (!nodeSettings.isEmpty()) {
             throw new StartException("flom.cluster has " + String.join(", ", nodeSettings.keySet())
                     + " but no members, so this node would grant locks without its cluster; set"
-                    + " flom.cluster.members (such as n1=host1,n2=host2,n3=host3), or remove node, data-directory, secret"
+                    + " flom.cluster.members (such as n1=host1,n2=host2,n3=host3), or remove node, secret"
                     + " and bundle");
         }
     }
@@ -172,6 +180,24 @@ public record ClusterProperties(
                                     : "nodes on other hosts")
                             + ", set the same secret on every node, or set flom.cluster.bundle: otherwise anyone who can reach the port could change any lock");
         }
+    }
+
+    /**
+     * Returns the host on which to listen for other nodes, or null for all addresses. Debian and Ubuntu map a host's
+     * own name to 127.0.1.1, where no other host could reach it. Such a name always requires authentication.
+     *
+     * @param isLocal whether a name resolves to a loopback address
+     */
+    @Nullable
+    String listenHost(Predicate<String> isLocal) {
+        if (!listenAddress.isEmpty()) {
+            return listenAddress;
+        }
+        String own = own().host();
+        boolean isUnreachable = !isLoopback(own)
+                && isLocal.test(own)
+                && !addresses().stream().map(NodeAddress::host).allMatch(isLocal);
+        return isUnreachable ? null : own;
     }
 
     /** Whether nodes authenticate each other. */

@@ -22,6 +22,7 @@ import org.springframework.web.util.UriComponentsBuilder;
 record StartReport(
         FlomServer server,
         TlsProperties tls,
+        ClusterProperties cluster,
         FlomProperties.Access access,
         FlomProperties.Lease leases,
         EffectiveFlomConf effective,
@@ -66,6 +67,7 @@ record StartReport(
         reportIgnored(event.getArgs());
         reportLimits();
         reportLeases();
+        reportPersistence();
         InetSocketAddress address = server.address();
         if (address != null && !address.getAddress().isLoopbackAddress()) {
             reportOpenPort(address);
@@ -118,6 +120,17 @@ record StartReport(
         if (access.dryRun()) {
             LOG.warn(
                     "access rules are not enforced; requests that they would deny are only counted (flom.access.dry-run)");
+        }
+    }
+
+    private void reportPersistence() {
+        if (cluster.isOn()) {
+            LOG.info(
+                    "leased locks, keep times and sequences survive a restart: they are stored in {}",
+                    cluster.dataDirectory());
+        } else {
+            LOG.info(
+                    "locks do not survive a restart: they are kept in memory (set flom.cluster.data-directory to store them)");
         }
     }
 

@@ -1,6 +1,8 @@
 package io.flomd.journal;
 
 import io.flomd.engine.EngineClock;
+import io.flomd.engine.HoldEnd;
+import io.flomd.engine.HoldEnds;
 import io.flomd.journal.EffectRingBuffer.Applied;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
@@ -53,6 +55,7 @@ public final class Journal {
     private final Timelines timelines;
     private final SpanRecorder spans;
     private final StatsAggregator stats;
+    private final LostLockLog lostLocks = new LostLockLog();
     /** Resources that have changed since the last call of {@link #changedResources}; null if changes were missed. */
     private @Nullable Set<ResourceName> changed;
 
@@ -125,12 +128,12 @@ public final class Journal {
         }
         trackClient(command);
         List<LockEffect> effects = applied.effects();
-        // Leases expire only in Tick commands.
-        Set<SessionId> notRenewed = command instanceof LockCommand.Tick ? notRenewed(effects) : Set.of();
+        HoldEnds ends = HoldEnds.in(effects);
         spans.begin(command, effects);
         for (int i = 0; i < effects.size(); i++) {
-            record(command, effects.get(i), notRenewed);
+            record(command, effects.get(i), ends);
         }
+        lostLocks.flush();
         spans.end();
     }
 
@@ -160,24 +163,21 @@ public final class Journal {
                 : AcquireOptions.NONE;
     }
 
-    private static Set<SessionId> notRenewed(List<LockEffect> effects) {
-        Set<SessionId> leases = new HashSet<>();
-        for (LockEffect effect : effects) {
-            if (effect instanceof LockEffect.SessionEnded ended && ended.end() == SessionEnd.EXPIRED) {
-                leases.add(ended.session());
-            }
-        }
-        return leases;
-    }
-
-    private void record(LockCommand command, LockEffect effect, Set<SessionId> notRenewed) {
+    private void record(LockCommand command, LockEffect effect, HoldEnds ends) {
         long atMicros = command.nowMicros();
         SessionId session = effect.session();
         SessionInfo client = session == null ? null : clients.get(session);
-        if (session != null && notRenewed.contains(session)) {
+        HoldEnd loss = ends.lossOf(effect);
+        if (session != null
+                && (loss == HoldEnd.NOT_RENEWED
+                        || (effect instanceof LockEffect.SessionEnded ended && ended.end() == SessionEnd.EXPIRED))) {
             addExpiry(atMicros, session, client, effect);
         }
-        OpenRequests.Request request = spans.record(command, effect, client);
+        if (loss != null) {
+            lostLocks.add(effect, client, loss);
+        }
+        HoldEnds.Cause cause = ends.causeOf(effect);
+        OpenRequests.Request request = spans.record(command, effect, client, cause);
         // Skip effects that only summarize other effects. Nothing is lost, because each lock of a compound request also
         // has effects of its own.
         if (effect instanceof LockEffect.LeaseReply
@@ -204,7 +204,14 @@ public final class Journal {
             ResourceName requested =
                     request != null && resource != null && origin.isChild() ? request.requested(resource) : null;
             add(new JournalEvent.OfTable(
-                    recent.end(), atMicros, effect, client, options(command, effect), origin, requested));
+                    recent.end(),
+                    atMicros,
+                    effect,
+                    client,
+                    options(command, effect),
+                    origin,
+                    requested,
+                    cause == null ? null : cause.end()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.flomd.journal;
 
+import io.flomd.engine.HoldEnd;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
@@ -29,6 +30,7 @@ public sealed interface JournalEvent {
      *     {@link AcquireOptions#NONE}
      * @param origin what is known about the request that the effect belongs to, even if it was made earlier
      * @param requested for a child lock, the name that the client requested; null for other locks
+     * @param end why the hold has ended; null if the effect ends no hold
      */
     record OfTable(
             long id,
@@ -37,7 +39,8 @@ public sealed interface JournalEvent {
             @Nullable SessionInfo client,
             AcquireOptions options,
             Span.Origin origin,
-            @Nullable ResourceName requested)
+            @Nullable ResourceName requested,
+            @Nullable HoldEnd end)
             implements JournalEvent {
         @Override
         public @Nullable ResourceName resource() {

@@ -55,6 +55,7 @@ public record Span(
         /** The lock reached its maximum hold time. */
         EXPIRED,
         NOT_RENEWED,
+        DISCONNECTED,
         NODE_LOST
     }
 

@@ -1,5 +1,7 @@
 package io.flomd.journal;
 
+import io.flomd.engine.HoldEnd;
+import io.flomd.engine.HoldEnds;
 import io.flomd.journal.OpenRequests.Request;
 import io.flomd.journal.Span.End;
 import io.flomd.journal.Span.Kind;
@@ -11,13 +13,11 @@ import io.flomd.table.LeaseCommand;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.Refusal;
-import io.flomd.table.SessionEnd;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,26 +25,16 @@ import org.jspecify.annotations.Nullable;
  * Creates a {@link Span} for each effect that ends a wait or a hold. For each command, call {@link #begin}, then
  * {@link #record} for each effect, then {@link #end}.
  *
- * <p>A release effect does not say why the lock ended, so {@code begin} first scans all effects of the command for
- * revocations and expiries. Not thread-safe.
+ * <p>Not thread-safe.
  */
 final class SpanRecorder {
     private final OpenRequests requests;
     private final Consumer<Span> sink;
 
-    /**
-     * The reason for each lock or session that the current command ends without the client having released it. Each key
-     * is a {@link Lock} or a session id.
-     */
-    private Map<Object, Loss> losses = new HashMap<>();
     /** Changes to apply after all effects of the current command have been recorded. */
     private final List<Runnable> afterCommand = new ArrayList<>();
 
     private long nowMicros;
-
-    private record Lock(SessionId session, long request, ResourceName name) {}
-
-    private record Loss(End end, @Nullable String details) {}
 
     /** @param onEviction called when open requests are evicted because there are too many */
     SpanRecorder(Consumer<Span> sink, Runnable onEviction) {
@@ -54,32 +44,10 @@ final class SpanRecorder {
 
     void begin(LockCommand command, List<LockEffect> effects) {
         nowMicros = command.nowMicros();
-        for (int i = 0; i < effects.size(); i++) {
-            LockEffect effect = effects.get(i);
-            if (effect instanceof LockEffect.Revoked lost) {
-                losses.put(
-                        new Lock(lost.session(), lost.request(), lost.resource()),
-                        new Loss(End.REVOKED, lost.reason()));
-            } else if (effect instanceof LockEffect.Expired lost) {
-                losses.put(new Lock(lost.session(), lost.request(), lost.resource()), new Loss(End.EXPIRED, null));
-            } else if (effect instanceof LockEffect.SessionEnded ended) {
-                noteLoss(ended);
-            }
-        }
         if (command instanceof LockCommand.Acquire asked) {
             remember(asked.session(), asked.number(), asked.request(), effects);
         } else if (command instanceof LeaseCommand.Acquire asked) {
             remember(asked.key().session(), asked.number(), asked.request(), effects);
-        }
-    }
-
-    private void noteLoss(LockEffect.SessionEnded ended) {
-        if (ended.end() == SessionEnd.REVOKED) {
-            losses.put(ended.session(), new Loss(End.REVOKED, ended.reason()));
-        } else if (ended.end() == SessionEnd.EXPIRED) {
-            losses.put(ended.session(), new Loss(End.NOT_RENEWED, null));
-        } else if (ended.end() == SessionEnd.NODE_LOST) {
-            losses.put(ended.session(), new Loss(End.NODE_LOST, null));
         }
     }
 
@@ -133,7 +101,8 @@ final class SpanRecorder {
      * Records the effect. Returns the request that it belongs to, or null if no details of that request are remembered.
      */
     @Nullable
-    Request record(LockCommand command, LockEffect effect, @Nullable SessionInfo client) {
+    Request record(
+            LockCommand command, LockEffect effect, @Nullable SessionInfo client, HoldEnds.@Nullable Cause cause) {
         SessionId session = effect.session();
         ResourceName filed = effect.resource();
         if (effect instanceof LockEffect.SessionEnded ended) {
@@ -144,16 +113,13 @@ final class SpanRecorder {
         }
         long number = numberOf(effect);
         Request request = requests.find(session, number);
-        new LockChange(session, number, filed, client, request).record(command, effect);
+        new LockChange(session, number, filed, client, request).record(command, effect, cause);
         return request;
     }
 
     void end() {
         afterCommand.forEach(Runnable::run);
         afterCommand.clear();
-        // Replace the map instead of clearing it, because a cleared map would keep the capacity that one large command
-        // gave it.
-        losses = losses.isEmpty() ? losses : new HashMap<>();
     }
 
     /** Returns the number of remembered requests. */
@@ -185,16 +151,16 @@ final class SpanRecorder {
             this.request = request;
         }
 
-        void record(LockCommand command, LockEffect effect) {
+        void record(LockCommand command, LockEffect effect, HoldEnds.@Nullable Cause cause) {
             if (effect instanceof LockEffect.Granted granted) {
                 onGranted(granted);
             } else if (effect instanceof LockEffect.Released released) {
-                endHold(End.RELEASED, released.mode(), released.heldMicros());
+                endHold(Objects.requireNonNull(cause), End.RELEASED, released.mode(), released.heldMicros());
             } else if (effect instanceof LockEffect.Kept kept) {
                 if (request != null) {
                     requests.add(kept.keeper(), kept.keeper().counter(), request.keeping(filed));
                 }
-                endHold(End.KEPT, kept.mode(), kept.heldMicros());
+                endHold(Objects.requireNonNull(cause), End.KEPT, kept.mode(), kept.heldMicros());
             } else if (effect instanceof LockEffect.Refused refused) {
                 refusal = refused.refusal();
                 details = refused.reason();
@@ -236,13 +202,18 @@ final class SpanRecorder {
             }
         }
 
-        private void endHold(End usual, LockMode mode, long heldMicros) {
-            Loss loss = losses.isEmpty()
-                    ? null
-                    : losses.getOrDefault(new Lock(session, number, filed), losses.get(session));
-            boolean isUnused = request != null && request.isIncomplete;
-            details = loss == null ? null : loss.details;
-            End end = isUnused ? End.UNUSED : loss == null ? usual : loss.end;
+        private void endHold(HoldEnds.Cause cause, End usual, LockMode mode, long heldMicros) {
+            boolean isUnused = cause.end() == HoldEnd.UNUSED;
+            details = cause.details();
+            End end = switch (cause.end()) {
+                case RELEASED -> usual;
+                case UNUSED -> End.UNUSED;
+                case REVOKED -> End.REVOKED;
+                case EXPIRED -> End.EXPIRED;
+                case NOT_RENEWED -> End.NOT_RENEWED;
+                case DISCONNECTED -> End.DISCONNECTED;
+                case NODE_LOST -> End.NODE_LOST;
+            };
             add(session.isKept() ? Kind.KEPT : Kind.HOLD, end, mode, heldMicros);
             if (request != null && !isUnused && --request.held == 0) {
                 forget();

@@ -1,6 +1,8 @@
 package io.flomd.observability;
 
 import io.flomd.engine.EngineObserver;
+import io.flomd.engine.HoldEnd;
+import io.flomd.engine.HoldEnds;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LeaseCommand;
 import io.flomd.table.LeaseStatus;
@@ -65,20 +67,21 @@ public final class LeaseEndMeters implements EngineObserver {
     @Override
     public void onApplied(LockCommand command, List<LockEffect> effects) {
         freed = 0;
+        HoldEnds holdEnds = HoldEnds.in(effects);
         for (int i = 0; i < effects.size(); i++) {
             LockEffect effect = effects.get(i);
             SessionId session = effect.session();
             if (session != null && session.isLease()) {
-                onEffect(command, session, effect);
+                onEffect(command, session, effect, holdEnds);
             }
         }
     }
 
-    private void onEffect(LockCommand command, SessionId lease, LockEffect effect) {
-        if (effect instanceof LockEffect.Released released) {
+    private void onEffect(LockCommand command, SessionId lease, LockEffect effect, HoldEnds holdEnds) {
+        if (effect instanceof LockEffect.Released && holdEnds.lossOf(effect) == HoldEnd.NOT_RENEWED) {
             freed = freed > 0 && lease.equals(freedLease) ? freed + 1 : 1;
             freedLease = lease;
-            lastFreed = released.resource();
+            lastFreed = effect.resource();
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             onEnd(ended, clients.remove(lease));
         } else if (command instanceof LeaseCommand.Open opened

@@ -143,6 +143,8 @@ public enum LockMeters implements MeterDocumentation {
     CLUSTER_QUIESCENT(
             "flom.cluster.quiescent", GAUGE, "1 if this node has paused its heartbeats because the cluster is idle"),
     CLUSTER_OPEN_NODES("flom.cluster.nodes.open", GAUGE, "Nodes that are currently allowed to serve clients"),
+    CLUSTER_SPARE_NODES(
+            "flom.cluster.nodes.spare", GAUGE, "Further nodes that may be stopped without ending the majority"),
     CLUSTER_LEVEL("flom.cluster.level", GAUGE, "Table level at which the cluster runs"),
     CLUSTER_TABLES(
             "flom.cluster.tables",

@@ -1,6 +1,7 @@
 package io.flomd.observability;
 
 import io.flomd.engine.EngineObserver;
+import io.flomd.engine.HoldEnds;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
@@ -93,11 +94,15 @@ public final class LockTableMeters implements EngineObserver {
     @Override
     public void onApplied(LockCommand command, List<LockEffect> effects) {
         Set<SessionId> orphans = sessionsOfFailedNodes(command, effects);
+        HoldEnds ends = HoldEnds.in(effects);
         // Use an index, because an iterator would allocate an object for each command.
         for (int i = 0; i < effects.size(); i++) {
             LockEffect effect = effects.get(i);
             if (isCountedHere(effect.session(), orphans)) {
-                count(command, effect);
+                count(effect);
+                if (ends.lossOf(effect) != null) {
+                    of(holdsLost, Objects.requireNonNull(effect.resource())).increment();
+                }
             }
         }
     }
@@ -144,7 +149,7 @@ public final class LockTableMeters implements EngineObserver {
      * Updates the meters for one effect. An effect is ignored if a gauge already shows its result, or if a later effect
      * is counted in its place.
      */
-    private void count(LockCommand command, LockEffect effect) {
+    private void count(LockEffect effect) {
         if (effect instanceof LockEffect.Granted granted) {
             if (granted.immediate()) {
                 count(granted.resource(), granted.mode(), Answer.GRANTED);
@@ -153,9 +158,7 @@ public final class LockTableMeters implements EngineObserver {
             }
         } else if (effect instanceof LockEffect.Released released) {
             of(holds, released.resource()).add(TimeUnit.MICROSECONDS.toNanos(released.heldMicros()));
-            if (isLost(command, released.session())) {
-                of(holdsLost, released.resource()).increment();
-            }
+
         } else if (effect instanceof LockEffect.Enqueued enqueued && enqueued.immediate()) {
             count(enqueued.resource(), enqueued.mode(), Answer.ENQUEUED);
         } else if (effect instanceof LockEffect.AwaitsCreation waiting) {
@@ -172,14 +175,6 @@ public final class LockTableMeters implements EngineObserver {
         } else if (effect instanceof LockEffect.LeaseReply reply && reply.request() == 0) {
             countLimit(reply.refusal());
         }
-    }
-
-    /**
-     * Whether the command took the lock away from its holder. The result is false if the holder released the lock
-     * itself, or if a kept lock became free.
-     */
-    private static boolean isLost(LockCommand command, SessionId holder) {
-        return HoldEnd.causedBy(command) != HoldEnd.RELEASED && !holder.isKept();
     }
 
     private void countLimit(@Nullable Refusal refusal) {

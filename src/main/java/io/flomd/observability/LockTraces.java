@@ -1,6 +1,8 @@
 package io.flomd.observability;
 
 import io.flomd.engine.EngineObserver;
+import io.flomd.engine.HoldEnd;
+import io.flomd.engine.HoldEnds;
 import io.flomd.engine.LockSession;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseStatus;
@@ -114,14 +116,15 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
     @Override
     public void onApplied(LockCommand command, List<LockEffect> effects) {
         if (!traces.isEmpty()) {
+            HoldEnds ends = HoldEnds.in(effects);
             for (int i = 0; i < effects.size(); i++) {
-                onEffect(command, effects.get(i));
+                onEffect(ends, effects.get(i));
             }
         }
     }
 
     /** Updates the trace for one effect. Effects that do not change the state of a request are ignored. */
-    private void onEffect(LockCommand command, LockEffect effect) {
+    private void onEffect(HoldEnds ends, LockEffect effect) {
         if (effect instanceof LockEffect.Granted granted) {
             granted(granted.session(), granted.request(), granted.token());
         } else if (effect instanceof LockEffect.Refused refused) {
@@ -129,13 +132,13 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
         } else if (effect instanceof LockEffect.WaitEnded ended) {
             end(ended.session(), ended.request(), "abandoned");
         } else if (effect instanceof LockEffect.Released released) {
-            end(released.session(), released.request(), MeterNames.of(HoldEnd.causedBy(command)));
+            end(released.session(), released.request(), outcome(ends.lossOf(effect), "released"));
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             onSessionEnded(ended.session());
         } else if (effect instanceof LockEffect.Expired expired) {
             end(expired.session(), expired.request(), "expired");
         } else if (effect instanceof LockEffect.Kept kept) {
-            end(kept.session(), kept.request(), "kept");
+            end(kept.session(), kept.request(), outcome(ends.lossOf(effect), "kept"));
         } else if (effect instanceof LockEffect.LeaseReply reply) {
             LeasedLock lock = reply.lock();
             if (lock != null && reply.status() == LeaseStatus.HELD) {
@@ -146,6 +149,13 @@ public final class LockTraces implements EngineObserver, RequestTraces, AutoClos
                 end(reply.session(), reply.request(), MeterNames.of(reply.status()));
             }
         }
+    }
+
+    private static String outcome(@Nullable HoldEnd loss, String usual) {
+        if (loss == null) {
+            return usual;
+        }
+        return loss == HoldEnd.REVOKED ? "revoked" : LOST;
     }
 
     private void granted(SessionId session, long request, long token) {

@@ -107,7 +107,9 @@ public final class MeteredLog implements ReplicatedLog {
         meters.gauge(LockMeters.CLUSTER_LEASE, () -> Math.max(0, engine.get().leaseLeftMicros()) / MICROS);
         meters.gauge(LockMeters.CLUSTER_QUIESCENT, () -> engine.get().isQuiescent() ? 1 : 0);
         meters.gauge(LockMeters.CLUSTER_QUEUE, () -> engine.get().unappliedCommands());
-        meters.gauge(LockMeters.CLUSTER_OPEN_NODES, () -> engine.get().openNodes());
+        meters.gauge(
+                LockMeters.CLUSTER_OPEN_NODES, () -> engine.get().openNodes().size());
+        meters.gauge(LockMeters.CLUSTER_SPARE_NODES, () -> engine.get().spareNodes(log.status()));
         meters.gauge(LockMeters.CLUSTER_LEVEL, () -> engine.get().levels().table());
         meters.gauge(LockMeters.CLUSTER_TABLES, () -> engine.get().tables());
         meters.gauge(LockMeters.CLUSTER_MEMBERS, () -> log.status().members().size());

@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and the ids of all members. When all nodes have stored that proposal, the founder creates its log, and the others
  * then create theirs.
  *
- * <p>A node without a log that hears from an existing cluster records that fact and never takes part in a bootstrap. If
- * a member learns that a recovery has replaced its cluster with a new one, the member considers itself permanently
- * removed.
+ * <p>A node without a log that hears from an existing cluster records that fact and never takes part in a bootstrap.
  *
  * <p>All methods are pure functions. The caller must store the returned record before other nodes can see it.
  */
@@ -35,15 +33,8 @@ final class ClusterBootstrap {
         NodeRecord own = self.record();
         NodeRecord other = peer.record();
         UUID cluster = other.cluster();
-        if (cluster == null) {
+        if (cluster == null || own.hasLog()) {
             return own;
-        }
-        if (own.hasLog()) {
-            boolean isSuperseded = own.state() == State.MEMBER
-                    && other.lineage().predecessors().contains(own.cluster());
-            return isSuperseded
-                    ? own.removed("a recovery without this node, after which the cluster is " + cluster)
-                    : own;
         }
         if (other.hasLog()) {
             return cluster.equals(own.cluster()) ? own.member() : own.withClusterSeen();

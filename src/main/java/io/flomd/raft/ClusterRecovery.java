@@ -1,10 +1,12 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.MemberIds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,9 +80,7 @@ final class ClusterRecovery {
     void complete(MembershipManager membership, RatisNode node) throws IOException {
         try {
             requireNoOtherMember(membership);
-            if (!membership.storeRecovered(recovered)) {
-                throw refusal("it was removed by " + membership.record().removal());
-            }
+            membership.storeRecovered(recovered);
         } finally {
             moveLogBack(directory);
         }
@@ -90,10 +90,16 @@ final class ClusterRecovery {
     }
 
     private void requireNoOtherMember(MembershipManager membership) throws StartRefusedException {
-        for (NodeAddress other : MembershipProbe.others(settings, voters)) {
+        for (NodeAddress other : placesToAsk()) {
             NodeHandshake answer = membership.tryHandshake(other.address());
-            if (answer == null) {
+            if (answer == null && PortProbe.answers(other)) {
+                throw refusal(
+                        other
+                                + " is running, although it does not accept this node; stop it first, or check flom.cluster.secret and the certificates");
+            } else if (answer == null) {
                 LOG.info("{} is not responding", other);
+            } else if (answer.equals(membership.ownHandshake())) {
+                LOG.info("{} is this node", other);
             } else if (answer.isMemberWith(membership.record())) {
                 throw refusal(other + " is still running with the cluster's log; stop that node first");
             } else if (answer.record().state() == NodeRecord.State.MEMBER) {
@@ -103,6 +109,16 @@ final class ClusterRecovery {
                         + " add it to that cluster");
             }
         }
+    }
+
+    /** Returns the other nodes, and the former address of this one, where the original of a backup may be running. */
+    private List<NodeAddress> placesToAsk() {
+        Stream<NodeAddress> former = voters.stream()
+                .map(voter -> new NodeAddress(MemberIds.nameOf(voter.getId().toString()), voter.getAddress()))
+                .filter(voter -> !voter.address().equals(settings.address()));
+        return Stream.concat(MembershipProbe.others(settings, voters).stream(), former)
+                .distinct()
+                .toList();
     }
 
     private StartRefusedException refusal(String why) {

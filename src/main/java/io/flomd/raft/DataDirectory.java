@@ -35,8 +35,15 @@ final class DataDirectory implements AutoCloseable {
     /** The file that an operator creates to request a {@link ClusterRecovery}. */
     static final String RECOVERY_REQUEST = "continue-alone";
 
+    /** The prefix of a file that names a recovered copy of this cluster which this node ignores. */
+    private static final String OUTLIVED = "outlived-";
+
+    /** The folder in which the Debian package stores a single server. A cluster node leaves it alone. */
+    private static final String SINGLE_SERVER = "single";
+
     /** The files that may exist in a directory that has no node record yet. */
-    private static final List<String> ALLOWED_WITHOUT_RECORD = List.of(LOCK, RECOVERY_REQUEST, "lost+found");
+    private static final List<String> ALLOWED_WITHOUT_RECORD =
+            List.of(LOCK, RECOVERY_REQUEST, SINGLE_SERVER, "lost+found");
 
     private final Path root;
     private final FileChannel lockFile;
@@ -78,6 +85,9 @@ final class DataDirectory implements AutoCloseable {
             }
             DataDirectory directory = new DataDirectory(root, lockFile, record, isRecoveryRequested);
             directory.checkLog();
+            if (settings.isSingleServer() && !isRecoveryRequested) {
+                directory.requireNoOtherMembers();
+            }
             directory.storeId();
             return directory;
         } catch (IOException | RuntimeException e) {
@@ -148,6 +158,21 @@ final class DataDirectory implements AutoCloseable {
         }
     }
 
+    private void requireNoOtherMembers() throws IOException {
+        UUID cluster = record.cluster();
+        boolean isAlone = cluster != null && record.state() == NodeRecord.State.MEMBER
+                ? new LogFolder(logOf(cluster)).voters().size() <= 1
+                        && record.founders().size() == 1
+                : !record.hasLog()
+                        && !record.hasSeenCluster()
+                        && record.founders().size() <= 1;
+        if (!isAlone) {
+            throw new StartRefusedException(
+                    "flom.cluster.data-directory = " + root
+                            + ": it belongs to a node of a cluster, but flom.cluster.members is empty; set the members and the node name");
+        }
+    }
+
     /**
      * Writes the member id to the node record if the directory is new or was created by an earlier release. With the id
      * stored, nobody can turn a copy of the directory into another member by editing the node name.
@@ -190,8 +215,17 @@ final class DataDirectory implements AutoCloseable {
         adoptEarlierLog();
     }
 
-    /** Marks the directory as unusable until an operator empties it. */
-    void markUnusable(String why) throws IOException {
+    /** Records that this node's cluster was still working when it learned of this recovered copy. */
+    void markOutlived(UUID copy) throws IOException {
+        DurableFiles.write(root.resolve(OUTLIVED + copy), new byte[0]);
+    }
+
+    boolean hasOutlived(UUID copy) {
+        return Files.exists(root.resolve(OUTLIVED + copy));
+    }
+
+    /** Marks the directory as unusable until an operator empties it. Several threads may detect the same fault. */
+    synchronized void markUnusable(String why) throws IOException {
         DurableFiles.write(root.resolve(UNUSABLE_MARKER), Utf8.encode(why + "\n"));
     }
 

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -66,7 +68,10 @@ final class MembershipManager {
     }
 
     NodeHandshake ownHandshake() {
-        NodeRecord own = record();
+        return handshakeWith(record());
+    }
+
+    private NodeHandshake handshakeWith(NodeRecord own) {
         RaftServer.Division division = node.division();
         return new NodeHandshake(
                 own,
@@ -75,7 +80,8 @@ final class MembershipManager {
                 settings.members(),
                 settings.bootstrap(),
                 division == null ? -1 : division.getRaftConf().getLogEntryIndex(),
-                leaving);
+                leaving,
+                division == null ? Map.of() : new CommitEvidence(division).known());
     }
 
     /**
@@ -90,7 +96,9 @@ final class MembershipManager {
             // gRPC refuses some host names, such as those with an underscore.
             return CompletableFuture.failedFuture(e);
         }
-        return link.callAsync(NodeMessages.HANDSHAKE, ownHandshake().bytes(), ANSWER_TIMEOUT)
+        // A node of release 1.0.0 leaves its cluster for good if a request says that the cluster was recovered.
+        NodeHandshake own = handshakeWith(record().withoutLineage());
+        return link.callAsync(NodeMessages.HANDSHAKE, own.bytes(), ANSWER_TIMEOUT)
                 .thenApply(NodeHandshake::of)
                 .toCompletableFuture();
     }
@@ -200,16 +208,35 @@ final class MembershipManager {
         }
     }
 
+    /** Stores the record of a recovered cluster. */
+    synchronized void storeRecovered(NodeRecord next) throws IOException {
+        directory.store(next);
+    }
+
     /**
-     * Stores the record of a recovered cluster.
+     * Handles the news that a node at a member's address has recovered this cluster. A node that the recovery has left
+     * behind leaves for good. A working cluster was not lost, however, so its nodes stay, also after a restart.
      *
-     * @return false if this node has learned in the meantime that it was removed
+     * @param isWorking whether this node has a leader that may grant locks
      */
-    synchronized boolean storeRecovered(NodeRecord next) throws IOException {
-        boolean isMember = record().state() == State.MEMBER;
-        if (isMember) {
-            directory.store(next);
+    synchronized void onRecoveredBy(NodeRecord other, boolean isWorking) {
+        UUID successor = Objects.requireNonNull(other.cluster());
+        if (directory.hasOutlived(successor)) {
+            return;
         }
-        return isMember;
+        if (!isWorking) {
+            update(own ->
+                    own.record().removed("a recovery without this node, after which the cluster is " + successor));
+            return;
+        }
+        LOG.error(
+                "{} has recovered this cluster as {} although it still works, so both grant the same locks; stop that node and empty its data directory",
+                other.node(),
+                successor);
+        try {
+            directory.markOutlived(successor);
+        } catch (IOException e) {
+            fatalErrors.onFatalError("the data directory", e);
+        }
     }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -56,11 +57,13 @@ final class MembershipProbe {
     private final NodeLinks links;
     private final RatisNode node;
     private final MembershipManager membership;
+    private final Consumer<String> onStaleCopy;
     private final FatalErrorHandler fatalErrors;
     private final long startNanos = System.nanoTime();
 
     private volatile @Nullable String problem = "this node has not contacted the other nodes yet";
     private volatile boolean isFirstRoundDone;
+    private volatile boolean isOutdated;
 
     /** The {@link System#nanoTime} at which Ratis closed the log on its own, or null while the log is open. */
     private volatile @Nullable Long closedNanos;
@@ -70,7 +73,9 @@ final class MembershipProbe {
             NodeLinks links,
             RatisNode node,
             MembershipManager membership,
+            Consumer<String> onStaleCopy,
             FatalErrorHandler fatalErrors) {
+        this.onStaleCopy = onStaleCopy;
         this.settings = settings;
         this.links = links;
         this.node = node;
@@ -93,9 +98,9 @@ final class MembershipProbe {
     }
 
     /**
-     * Whether this node has tried a handshake with every other node since it started. Until then, this node must not
-     * act as the leader. Otherwise, nodes that an operator believed lost could return and grant locks before they learn
-     * that the cluster was recovered without them.
+     * Whether this node has tried a handshake with every other node since it started. Until then, this node must
+     * neither vote nor act as the leader. Otherwise, nodes that an operator believed lost could return and grant locks
+     * before they learn that the cluster was recovered without them, and an outdated copy could decide an election.
      */
     boolean isFirstRoundDone() {
         return isFirstRoundDone;
@@ -129,7 +134,7 @@ final class MembershipProbe {
                 Long closed = closedNanos;
                 if (!isFirstRoundDone || closed != null || node.leader() == null || !node.isVoter()) {
                     probe();
-                    if (membership.record().state() == State.REMOVED) {
+                    if (isOutdated || membership.record().state() == State.REMOVED) {
                         return;
                     }
                     if (closed != null && !mayStillLearnOfRemoval(closed)) {
@@ -142,6 +147,7 @@ final class MembershipProbe {
                 }
                 if (!isFirstRoundDone) {
                     isFirstRoundDone = true;
+                    node.allowVotes();
                     onFirstRoundDone.run();
                 }
             } while (!links.awaitClose(membership.record().hasLog() ? MEMBER_PAUSE : BOOTSTRAP_PAUSE));
@@ -174,6 +180,7 @@ final class MembershipProbe {
             try {
                 NodeHandshake answer = call.getValue().join();
                 membership.merge(answer);
+                checkAgainst(answer);
                 checkForRemoval(call.getKey().address(), answer);
                 answers.add(answer);
             } catch (CompletionException | StatusRuntimeException e) {
@@ -224,7 +231,28 @@ final class MembershipProbe {
     }
 
     private boolean isWaitingAlone() {
-        return settings.members().size() == 1 && System.nanoTime() - startNanos < SOLE_FOUNDER_WAIT.toNanos();
+        return !settings.isSingleServer()
+                && settings.members().size() == 1
+                && System.nanoTime() - startNanos < SOLE_FOUNDER_WAIT.toNanos();
+    }
+
+    /**
+     * Acts if the answer from a member's address shows that this node's log is outdated or superseded. Requests never
+     * have this effect, because a copy on any host could send them.
+     */
+    void checkAgainst(NodeHandshake answer) {
+        NodeRecord own = membership.record();
+        RaftServer.Division division = node.division();
+        if (own.isSupersededBy(answer.record())) {
+            membership.onRecoveredBy(answer.record(), isFirstRoundDone && node.leader() != null);
+        } else if (division != null && node.isVoter() && answer.isMemberWith(own)) {
+            String outdated =
+                    new CommitEvidence(division).againstOwnLog(answer.commits().getOrDefault(own.id(), -1L));
+            if (outdated != null) {
+                isOutdated = true;
+                onStaleCopy.accept(outdated);
+            }
+        }
     }
 
     /** Asks another member whether this node has been removed, and records the removal if so. */

@@ -1,8 +1,10 @@
 package io.flomd.raft;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Collectors;
 
 /**
  * What a node tells another node about itself, outside the Raft log.
@@ -13,6 +15,7 @@ import java.util.Properties;
  * @param bootstrap whether the node's settings allow it to bootstrap a cluster
  * @param configuration the index of the last configuration in the node's log, or -1 if there is none
  * @param leaving who is removing the node, and why; empty unless the node is being removed
+ * @param commits see {@link CommitEvidence#known}; empty for releases before 1.1.0
  */
 record NodeHandshake(
         NodeRecord record,
@@ -21,7 +24,9 @@ record NodeHandshake(
         List<NodeAddress> settings,
         boolean bootstrap,
         long configuration,
-        String leaving) {
+        String leaving,
+        Map<String, Long> commits) {
+    private static final String COMMIT = "commit.";
 
     /**
      * The value of {@link #configuration} if the sender runs a release before 1.0.0. Those releases do not send this
@@ -44,7 +49,11 @@ record NodeHandshake(
                 NodeRecord.members(values.getProperty("settings", "")),
                 Boolean.parseBoolean(values.getProperty("bootstrap")),
                 Long.parseLong(values.getProperty("configuration", Long.toString(NOT_SENT))),
-                values.getProperty("leaving", ""));
+                values.getProperty("leaving", ""),
+                values.stringPropertyNames().stream()
+                        .filter(key -> key.startsWith(COMMIT))
+                        .collect(Collectors.toMap(
+                                key -> key.substring(COMMIT.length()), key -> Long.valueOf(values.getProperty(key)))));
     }
 
     byte[] bytes() {
@@ -56,6 +65,9 @@ record NodeHandshake(
                 + "\nbootstrap=" + bootstrap
                 + "\nconfiguration=" + configuration
                 + "\nleaving=" + NodeRecord.escaped(leaving)
+                + commits.entrySet().stream()
+                        .map(commit -> "\n" + COMMIT + commit.getKey() + "=" + commit.getValue())
+                        .collect(Collectors.joining())
                 + "\n");
     }
 

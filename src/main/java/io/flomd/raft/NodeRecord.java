@@ -118,6 +118,15 @@ record NodeRecord(
         return new NodeRecord(id, State.NEW, null, List.of(), false, Lineage.NONE, "");
     }
 
+    /** Whether this is a member of a cluster from whose log the other node's cluster was recovered. */
+    boolean isSupersededBy(NodeRecord other) {
+        return state == State.MEMBER && other.lineage.predecessors.contains(cluster);
+    }
+
+    NodeRecord withoutLineage() {
+        return new NodeRecord(id, state, cluster, founders, hasSeenCluster, Lineage.NONE, removal);
+    }
+
     NodeRecord withClusterSeen() {
         return new NodeRecord(id, state, cluster, founders, true, lineage, removal);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory the directory for this node's log and snapshots
  * @param bootstrap whether this node may form a new cluster while its directory is empty
  * @param listenHost the host or address on which to listen for other nodes; null for all addresses of this host
- * @param listenPort the port on which to listen for other nodes
+ * @param listenPort the port on which to listen for other nodes; 0 for a single server, which opens no such port
  * @param electionTimeout the longest time that a follower waits for the leader before it starts an election; the
  *     shortest is half of it
  * @param maxClockDifference how far the leader's clock may differ from the median of all members
@@ -43,6 +43,10 @@ public record NodeSettings(
         if (members.stream().noneMatch(member -> member.name().equals(node))) {
             throw new IllegalArgumentException(node + " is not one of " + members);
         }
+    }
+
+    boolean isSingleServer() {
+        return listenPort == 0;
     }
 
     /** Returns the address at which other nodes reach this one. */

@@ -30,7 +30,10 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicated log of a cluster node, based on Apache Ratis. This class is the entry point of its package: it creates
@@ -49,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * block for minutes. Thread-safe.
  */
 public final class RatisLog implements ReplicatedLog, ClusterAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
+
     /**
      * The timeout for a membership change that is forwarded to the leader. It is longer than the leader may take for a
      * removal plus an addition. The leader therefore times out first, and the user sees the leader's more informative
@@ -56,7 +61,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
      */
     private static final Duration CHANGE_TIMEOUT = CHANGE_LIMIT.multipliedBy(2).plusMinutes(1);
 
-    /** How long a change is retried while leadership is moving to another node. */
+    /** How long a change waits for a leader. */
     private static final Duration LEADER_CHANGE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration LEADER_CHANGE_PAUSE = Duration.ofMillis(100);
@@ -92,7 +97,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             MembershipChanges changes,
             StaleConnectionMonitor connections,
             MemberClocks clocks,
-            StallMonitor stalls) {}
+            StallMonitor stalls,
+            MemberWatch members) {}
 
     /**
      * Opens the data directory.
@@ -135,7 +141,9 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     public void start(ReplicatedStateMachine machine) {
         SnapshotManager snapshots = new SnapshotManager(machine, settings.snapshotBytes(), fatalErrors);
         try {
-            checkPortIsFree();
+            if (!settings.isSingleServer()) {
+                checkPortIsFree();
+            }
             if (recovery != null) {
                 recovery.prepare();
             }
@@ -158,7 +166,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 new RatisStateMachine(machine, snapshots, fatalErrors, this::onElected, this::onClosedByRatis);
         RatisNode node = startRatis(adapter);
         MembershipManager membership = new MembershipManager(settings, directory, links, node, machine, fatalErrors);
-        MembershipProbe probe = new MembershipProbe(settings, links, node, membership, fatalErrors);
+        MembershipProbe probe = new MembershipProbe(settings, links, node, membership, this::onStaleCopy, fatalErrors);
         StaleConnectionMonitor connections =
                 new StaleConnectionMonitor(node, links, membership, settings.electionTimeout());
         MemberClocks clocks = new MemberClocks(node, links, machine, settings.maxClockDifference(), () -> {
@@ -177,7 +185,8 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 changes,
                 connections,
                 clocks,
-                new StallMonitor(node, machine));
+                new StallMonitor(node, machine),
+                new MemberWatch(node, membership, probe::checkAgainst));
     }
 
     private RatisNode startRatis(RatisStateMachine adapter) throws IOException {
@@ -204,6 +213,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
         started.connections.start();
         started.stalls.start();
+        started.members.start();
         started.clocks.start(started.changes::transferLeadership);
         started.probe.start(started.clocks::onElected);
     }
@@ -251,6 +261,12 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
             // Allow binding while connections of a previous process are in TIME_WAIT.
             socket.setReuseAddress(true);
             socket.bind(address);
+            LOG.info(
+                    "listening for other nodes on {} port {}",
+                    socket.getInetAddress().isAnyLocalAddress()
+                            ? "all addresses,"
+                            : socket.getInetAddress().getHostAddress(),
+                    port);
         } catch (IOException e) {
             throw new StartRefusedException("cannot listen on cluster port " + port + " at "
                     + (host == null ? "all addresses" : host) + ": " + e.getMessage());
@@ -328,7 +344,9 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         if (isSelf(peer)) {
             last = division.getInfo().getLastAppliedIndex();
         }
-        Boolean answers = follower == null ? null : (Boolean) !isSilent(current, peer);
+        Boolean answers = follower == null
+                ? current.members.answers(peer.getId().toString())
+                : (Boolean) !isSilent(current, peer);
         Long entriesBehind = last == null ? null : (Long) Math.max(0, committed - last);
         return new LogStatus.Member(peer.getId().toString(), peer.getAddress(), votes, answers, entriesBehind);
     }
@@ -388,6 +406,11 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     @Override
     public void add(String name, String address) throws RefusedChangeException {
         checkNoSpaces(address);
+        if (settings.isSingleServer()) {
+            throw new RefusedChangeException(
+                    "this single server has no port for other nodes; set flom.cluster.members and flom.cluster.node="
+                            + settings.node() + ", restart it, and try again");
+        }
         change(MembershipChanges.ADD, name, address);
     }
 
@@ -411,17 +434,18 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     private void change(String kind, String name, String more) throws RefusedChangeException {
         checkNoSpaces(name);
         String what = String.join(SEPARATOR, kind, name, more);
-        if (requireRunning().node.leader() == null) {
-            throw new RefusedChangeException("the cluster has no leader, so it cannot be changed");
-        }
-        long endNanos = System.nanoTime() + LEADER_CHANGE_TIMEOUT.toNanos();
+        // Only the pauses count, because an attempt may have run for minutes before its leader failed.
+        long pauses = LEADER_CHANGE_TIMEOUT.dividedBy(LEADER_CHANGE_PAUSE);
         String problem;
         do {
             problem = forwardToLeader(what);
         } while (problem.equals(MembershipChanges.NOT_LEADING)
-                && System.nanoTime() - endNanos < 0
+                && requireRunning().node.division() != null
+                && pauses-- > 0
                 && !links.awaitClose(LEADER_CHANGE_PAUSE));
-        if (!problem.isEmpty()) {
+        if (problem.equals(MembershipChanges.NOT_LEADING)) {
+            throw new RefusedChangeException("the cluster has no leader, so it cannot be changed");
+        } else if (!problem.isEmpty()) {
             throw new RefusedChangeException(problem);
         }
     }
@@ -439,7 +463,10 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                     : Utf8.decode(links.to(node.addresses().of(leader))
                             .call(NodeMessages.CHANGE, Utf8.encode(what), CHANGE_TIMEOUT));
         } catch (RuntimeException e) {
-            return "the change failed: " + NodeLink.reason(e);
+            // A leader that has just died is still known until the next election begins.
+            return Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE
+                    ? MembershipChanges.NOT_LEADING
+                    : "the change failed: " + NodeLink.reason(e);
         }
     }
 
@@ -485,6 +512,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         try {
             if (current != null) {
                 current.stalls.close();
+                current.members.close();
                 current.clocks.close();
                 current.changes.transferLeadership();
                 current.connections.close();

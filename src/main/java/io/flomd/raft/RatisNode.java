@@ -3,6 +3,7 @@ package io.flomd.raft;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.raft.workaround.AddressChanges;
 import io.flomd.raft.workaround.Followers;
+import io.flomd.raft.workaround.GuardedRpc;
 import io.flomd.raft.workaround.PatchedGrpc;
 import io.flomd.raft.workaround.PeerAddresses;
 import java.io.Closeable;
@@ -59,6 +60,7 @@ final class RatisNode implements AutoCloseable {
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile RaftServer.@Nullable Division division;
+    private volatile boolean mayVote;
 
     /** Guards {@link #lastMove}, and is held while a change of the configuration is submitted. */
     private final ReentrantLock changeLock = new ReentrantLock();
@@ -96,7 +98,10 @@ final class RatisNode implements AutoCloseable {
                 .setThreadGroup(new MonitoredThreads(fatalErrors))
                 .setProperties(RatisSettings.of(settings, log))
                 .setParameters(parameters(
-                        identity, service, new RequestCheck(id, this::division, onStaleCopy, onPredecessorCalled)));
+                        settings,
+                        identity,
+                        service,
+                        new RequestCheck(id, this::division, () -> mayVote, onStaleCopy, onPredecessorCalled)));
         if (member != null) {
             builder.setGroup(group(member));
         }
@@ -122,9 +127,12 @@ final class RatisNode implements AutoCloseable {
     }
 
     private Parameters parameters(
-            @Nullable NodeIdentity identity, ServerServiceDefinition service, RequestCheck check) {
+            NodeSettings settings,
+            @Nullable NodeIdentity identity,
+            ServerServiceDefinition service,
+            RequestCheck check) {
         Parameters parameters = new Parameters();
-        PatchedGrpc.register(parameters, followers);
+        PatchedGrpc.register(parameters, followers, new GuardedRpc.Options(!settings.isSingleServer(), check));
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, types) ->
@@ -169,6 +177,11 @@ final class RatisNode implements AutoCloseable {
         // Ratis starts with the addresses from the cluster's bootstrap, but the log may contain newer ones.
         addresses.follow(begun.getRaftConf().getAllPeers());
         division = begun;
+    }
+
+    /** Lets this node take part in elections. */
+    void allowVotes() {
+        mayVote = true;
     }
 
     PeerAddresses addresses() {

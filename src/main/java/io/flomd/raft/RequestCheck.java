@@ -1,16 +1,20 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.MemberIds;
+import io.flomd.raft.workaround.GuardedRpc;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -18,28 +22,36 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A gRPC interceptor that rejects two kinds of Raft requests before Ratis sees them:
+ * A gRPC interceptor that rejects these Raft requests before Ratis sees them:
  *
  * <ul>
  *   <li>Requests that are addressed to another member. They arrive if this node has taken over that member's address.
  *       If Ratis processed them, this node would count twice towards a majority.
  *   <li>Requests that show that this node once had more entries than its disk has now. The disk is then a stale copy,
- *       such as a restored virtual machine. This can be detected because leaders distribute the commit index of every
- *       node, and all nodes remember it.
+ *       such as a restored virtual machine. See {@link CommitEvidence}.
+ *   <li>Requests that would replace committed entries.
+ *   <li>Requests for the vote of this node before it may vote, or from a candidate with an outdated log.
  * </ul>
  *
  * @param node the member id of this node
- * @param onStaleCopy receives a description if the disk is a stale copy; called on any thread, possibly repeatedly
+ * @param mayVote whether the other nodes have had the chance to show that this node is outdated
+ * @param onStaleCopy receives a description if the log cannot continue in this cluster; called on any thread, possibly
+ *     repeatedly
  * @param onPredecessorCalled called for each request that is addressed to another data directory with this node's name
  */
 record RequestCheck(
         String node,
         Supplier<RaftServer.@Nullable Division> division,
+        BooleanSupplier mayVote,
         Consumer<String> onStaleCopy,
         Runnable onPredecessorCalled)
-        implements ServerInterceptor {
+        implements ServerInterceptor, GuardedRpc.VoteCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestCheck.class);
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -77,25 +89,68 @@ record RequestCheck(
             }
             return "this is node " + node + ", not " + addressee;
         }
+        if (message instanceof RequestVoteRequestProto vote) {
+            return electionProblem(vote.getServerRequest().getRequestorId(), vote.getCandidateLastEntry());
+        }
         RaftServer.Division current = division.get();
         // Skip the check for an outdated disk while this node is being added, because the other nodes may still
         // remember the commit index of this node's previous disk.
         if (current == null || !(message instanceof AppendEntriesRequestProto request) || request.getInitializing()) {
             return null;
         }
-        RaftLog log = current.getRaftLog();
-        for (CommitInfoProto known : request.getCommitInfosList()) {
-            if (log.isOpened() && known.getServer().getId().toStringUtf8().equals(node)) {
-                long last = Math.max(log.getNextIndex() - 1, log.getLastCommittedIndex());
-                if (known.getCommitIndex() > last) {
-                    String problem = "it is an outdated copy: the other nodes know that " + node + " had entry "
-                            + known.getCommitIndex() + ", but its log ends with entry " + last;
-                    onStaleCopy.accept(problem);
-                    return problem;
-                }
-            }
+        long formerCommit =
+                CommitEvidence.byMember(request.getCommitInfosList()).getOrDefault(node, -1L);
+        String outdated = new CommitEvidence(current).againstOwnLog(formerCommit);
+        String problem = outdated == null ? truncationProblem(current, request, formerCommit) : outdated;
+        if (problem != null) {
+            onStaleCopy.accept(problem);
+        }
+        return problem;
+    }
+
+    private static @Nullable String truncationProblem(
+            RaftServer.Division current, AppendEntriesRequestProto request, long formerCommit) {
+        // Read the commit index first. A concurrent request may replace an entry and then commit its replacement.
+        long committed = Math.max(formerCommit, current.getRaftLog().getLastCommittedIndex());
+        long conflict = new CommitEvidence(current).firstConflict(request);
+        if (conflict < 0) {
+            return null;
+        }
+        String leader = request.getServerRequest().getRequestorId().toStringUtf8();
+        if (conflict <= committed) {
+            return "its log has the committed entries " + conflict + " to " + committed + ", which the leader " + leader
+                    + " lacks, so another node has lost data. To keep them, delete the file 'condemned' and recover the"
+                    + " cluster from this node. Otherwise, give them up";
+        }
+        if (request.getEntriesCount() > 0 && conflict >= request.getEntries(0).getIndex()) {
+            LOG.warn(
+                    "discarding the log entries {} to {}, which the leader {} lacks; this node has no record that they were committed",
+                    conflict,
+                    current.getRaftLog().getNextIndex() - 1,
+                    leader);
         }
         return null;
+    }
+
+    @Override
+    public void check(RequestVoteReplyProto vote) throws IOException {
+        String problem = vote.getServerReply().getSuccess()
+                ? electionProblem(vote.getServerReply().getReplyId(), vote.getLastEntry())
+                : null;
+        if (problem != null) {
+            throw new IOException(problem);
+        }
+    }
+
+    /** Returns why no vote may pass between this node and the other one, or null. */
+    private @Nullable String electionProblem(ByteString other, TermIndexProto itsLastEntry) {
+        if (!mayVote.getAsBoolean()) {
+            return node + " has not contacted the other nodes yet";
+        }
+        RaftServer.Division current = division.get();
+        return current == null
+                ? null
+                : new CommitEvidence(current).againstMember(other.toStringUtf8(), itsLastEntry.getIndex());
     }
 
     private static @Nullable RaftRpcRequestProto head(Object request) {

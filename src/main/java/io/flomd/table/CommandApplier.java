@@ -207,9 +207,7 @@ final class CommandApplier implements LockCommand.Handler {
     @Override
     public void onLoseSessions(LockCommand.LoseSessions command) {
         if (begin(command, state.level >= LockTable.LEVEL_5 && command.nodeId() < SessionId.LEASES)) {
-            sessionCleanup.lose(
-                    table.sessions.ofNode(command.nodeId(), command.firstCounter(), command.lastCounter()),
-                    command.keepsHolders());
+            sessionCleanup.lose(table.sessions.ofNode(command.nodeId(), command.firstCounter(), command.lastCounter()));
         }
     }
 
@@ -242,6 +240,13 @@ final class CommandApplier implements LockCommand.Handler {
                 resource.onNewBarriers();
                 table.update(resource);
             }
+        }
+    }
+
+    @Override
+    public void onCountOutage(LockCommand.CountOutage command) {
+        if (begin(command, state.level >= LockTable.LEVEL_5 && command.outageMicros() > 0)) {
+            table.leases.countOutage(command.outageMicros());
         }
     }
 

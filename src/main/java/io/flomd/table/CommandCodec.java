@@ -59,6 +59,7 @@ public final class CommandCodec {
 
     private static final int OPEN_OR_SHORTEN_LEASE = 31;
     private static final int LOSE_SESSIONS = 32;
+    private static final int COUNT_OUTAGE = 33;
 
     private CommandCodec() {}
 
@@ -127,12 +128,12 @@ public final class CommandCodec {
             case WITH_OPTIONS -> readWithOptions(in, time);
             case COMPOUND -> readWithParts(in, time);
             case LOSE_SESSIONS ->
-                new LockCommand.LoseSessions(
-                        in.readInt(), in.readLong(), in.readLong(), in.readBoolean(), readTime(in, time));
+                new LockCommand.LoseSessions(in.readInt(), in.readLong(), in.readLong(), readTime(in, time));
             case LOSE_NODE -> new LockCommand.LoseNode(in.readInt(), in.readLong(), readTime(in, time));
             case CONFIGURE, CONFIGURE_6, CONFIGURE_7, CONFIGURE_8 ->
                 new LockCommand.Configure(in.readLong(), readTime(in, time), readLimits(in, kind), in.readZone());
             case RAISE_LEVEL -> new LockCommand.RaiseLevel(in.readLevel(), readTime(in, time));
+            case COUNT_OUTAGE -> new LockCommand.CountOutage(in.readLong(), readTime(in, time));
             case RECOVER -> new LockCommand.Recover(readTime(in, time));
             case TICK -> new LockCommand.Tick(readTime(in, time));
             case MONOTONIC_TICK -> new LockCommand.Tick(readTime(in, time), in.readLong(), in.readBoolean());
@@ -303,7 +304,7 @@ public final class CommandCodec {
             out.writeInt(command.nodeId());
             out.writeLong(command.firstCounter());
             out.writeLong(command.lastCounter());
-            out.writeBoolean(command.keepsHolders());
+
             out.writeLong(command.nowMicros());
         }
 
@@ -320,6 +321,13 @@ public final class CommandCodec {
         public void onRaiseLevel(LockCommand.RaiseLevel command) {
             begin(RAISE_LEVEL);
             out.writeInt(command.level());
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onCountOutage(LockCommand.CountOutage command) {
+            begin(COUNT_OUTAGE);
+            out.writeLong(command.outageMicros());
             out.writeLong(command.nowMicros());
         }
 

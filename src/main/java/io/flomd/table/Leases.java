@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Time.</b> All lease deadlines use monotonic time, which only a {@link LockCommand.Tick} advances. They take
  * effect only in ticks that have {@code endsLeases} set. A new leader leaves that flag off at first, so that clients
- * have time to reconnect and renew.
+ * have time to reconnect and renew. From table level 5 on, keep times do not wait for that flag.
  *
  * <p><b>Kept locks.</b> A lock that is released before its minimum hold time has passed stays locked. It moves to an
  * internal session with a lease that has no key and expires at the end of that time, so resources need no special case
@@ -39,8 +39,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     private final LockTable table;
     final LeaseViews views;
-    /** The deadlines of leases and of their requests, in monotonic time. */
-    private final DeadlineQueue<DeadlineQueue.Item> deadlines = new DeadlineQueue<>();
+    private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
     private final EndedLeases ended = new EndedLeases();
     /** Number of open leases by source. */
@@ -297,14 +296,34 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     void runDeadlines(boolean mayEnd) {
         if (mayEnd) {
             ended.forget(now());
-            deadlines.runDue(now(), LockTable.MAX_DEADLINES_PER_COMMAND, this::runDeadline);
         }
         mayEndLeases = mayEnd;
+        int work = 0;
+        for (DeadlineQueue.Item due = firstDue();
+                due != null && work < LockTable.MAX_DEADLINES_PER_COMMAND;
+                due = firstDue()) {
+            deadlines.schedule(due, Long.MAX_VALUE);
+            work += runDeadline(due);
+        }
+    }
+
+    private DeadlineQueue.@Nullable Item firstDue() {
+        return mayEndLeases || table.state.level >= LockTable.LEVEL_5 ? deadlines.firstDue(now(), !mayEndLeases) : null;
+    }
+
+    /** Implements {@link LockCommand.CountOutage}. */
+    void countOutage(long micros) {
+        deadlines.shortenKeepTimes(micros, now());
+        for (Lease lease : byId.values()) {
+            for (Lease.Request request : lease.requests.values()) {
+                request.keptUntilMicros = Math.max(0, request.keptUntilMicros - micros);
+            }
+        }
     }
 
     /** Whether the last tick reached its work limit before it had expired everything that is due. */
     boolean haveOverdueWork() {
-        return mayEndLeases && deadlines.isDue(now());
+        return firstDue() != null;
     }
 
     private int runDeadline(DeadlineQueue.Item due) {

@@ -18,6 +18,7 @@ public sealed interface LockCommand
                 LockCommand.EndDeadlock,
                 LockCommand.LoseNode,
                 LockCommand.LoseSessions,
+                LockCommand.CountOutage,
                 LockCommand.Configure,
                 LockCommand.RaiseLevel,
                 LockCommand.Recover,
@@ -189,15 +190,14 @@ public sealed interface LockCommand
     }
 
     /**
-     * Withdraws the waiting requests of some sessions of a node, and ends those sessions. None of these requests is
-     * granted in the process. The command is ignored below {@link LockTable#LEVEL_5}.
+     * Withdraws the waiting requests of some sessions of a node, and ends those that hold no lock. The others stay open
+     * until a {@link LoseNode} ends them. None of these requests is granted in the process. The command is ignored
+     * below {@link LockTable#LEVEL_5}.
      *
      * @param firstCounter counter of the first affected session
      * @param lastCounter counter of the last affected session
-     * @param keepsHolders whether the sessions that hold a lock stay open until a {@link LoseNode} ends them
      */
-    record LoseSessions(int nodeId, long firstCounter, long lastCounter, boolean keepsHolders, long nowMicros)
-            implements LockCommand {
+    record LoseSessions(int nodeId, long firstCounter, long lastCounter, long nowMicros) implements LockCommand {
         @Override
         public void accept(Handler handler) {
             handler.onLoseSessions(this);
@@ -244,10 +244,22 @@ public sealed interface LockCommand
     }
 
     /**
+     * Shortens all keep times by a period in which the monotonic time stood still. It ends nothing by itself, and
+     * changes no time on which a holder relies. The command is ignored below {@link LockTable#LEVEL_5}.
+     */
+    record CountOutage(long outageMicros, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onCountOutage(this);
+        }
+    }
+
+    /**
      * Advances the time, so that due deadlines take effect.
      *
      * @param monotonicMicros monotonic time for leases; 0 if unknown
-     * @param endsLeases whether this tick may expire leases and time out their requests
+     * @param endsLeases whether this tick may expire leases and time out their requests. From {@link LockTable#LEVEL_5}
+     *     on, every tick ends the keep times that are due
      */
     record Tick(long nowMicros, long monotonicMicros, boolean endsLeases) implements LockCommand {
         /** Advances the time for resources, but not for leases. */
@@ -283,6 +295,8 @@ public sealed interface LockCommand
         void onLoseNode(LoseNode command);
 
         void onLoseSessions(LoseSessions command);
+
+        void onCountOutage(CountOutage command);
 
         void onConfigure(Configure command);
 

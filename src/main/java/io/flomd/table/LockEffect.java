@@ -278,9 +278,20 @@ public sealed interface LockEffect {
         }
     }
 
-    /** A lock was released, or its session ended. Only observers receive this effect. */
+    /**
+     * A lock was released, or its session ended. Only observers receive this effect.
+     *
+     * @param isProvisional whether the lock belonged to a compound request that never got all its locks, so that no
+     *     client knew of it
+     */
     record Released(
-            SessionId session, long request, ResourceName resource, LockMode mode, int quantity, long heldMicros)
+            SessionId session,
+            long request,
+            ResourceName resource,
+            LockMode mode,
+            int quantity,
+            long heldMicros,
+            boolean isProvisional)
             implements LockEffect {}
 
     /**

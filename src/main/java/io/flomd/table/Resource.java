@@ -511,6 +511,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
 
     /** Removes a holder. The caller must grant waiters afterwards. */
     final void removeHolder(Claim claim, boolean rollback, ApplyContext context) {
+        boolean isProvisional = claim.isProvisional();
         holders.remove(claim);
         claim.attachment.removeHolder(claim);
         removeUsage(claim, rollback);
@@ -522,7 +523,8 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
                 claim.name,
                 claim.mode,
                 claim.quantity,
-                context.nowMicros - claim.grantedMicros));
+                context.nowMicros - claim.grantedMicros,
+                isProvisional));
     }
 
     /** Removes a waiter whose client no longer wants the lock. The caller must grant other waiters afterwards. */

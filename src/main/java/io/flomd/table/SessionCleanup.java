@@ -178,13 +178,13 @@ final class SessionCleanup {
     }
 
     /** Implements {@link LockCommand.LoseSessions}. */
-    void lose(List<Session> sessions, boolean keepsHolders) {
+    void lose(List<Session> sessions) {
         // Withdraw all requests before any queue is served. Otherwise, withdrawing one could grant the next, and a
         // client that is gone would hold that lock for the whole grace period.
         sessions.forEach(this::withdrawRequests);
         table.runFollowUps();
         for (Session session : sessions) {
-            if (!keepsHolders || session.locks() == 0) {
+            if (session.locks() == 0) {
                 table.sessions.markLost(session);
             }
         }

@@ -189,11 +189,11 @@ class ClusterChartTest {
                 .map(meter -> (meter.getName() + (meter.getBaseUnit() == null ? "" : "." + meter.getBaseUnit()))
                         .replace('.', '_'))
                 .collect(Collectors.toSet());
-        assertThat(rules).hasSize(8).allSatisfy(rule -> {
+        assertThat(rules).hasSize(9).allSatisfy(rule -> {
             Matcher series =
                     Pattern.compile("flom_[a-z_]+").matcher(rule.getExpr().getStrVal());
             while (series.find()) {
-                assertThat(meters).contains(series.group());
+                assertThat(meters).contains(series.group().replaceFirst("_total$", ""));
             }
         });
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.network.RunningProcess;
+import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.SystemRequirements;
@@ -60,7 +61,10 @@ class PrometheusIT {
                 Chart.render("host-network"),
                 directory,
                 "--flom.network.network-interface=lo",
+                "--flom.cluster.data-directory=" + directory.resolve("locks"),
                 "--flom.admin.operator-token=" + BackgroundTraffic.TOKEN);
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> service.getBean(LockServiceHealth.class).status().isReady());
         use = new BackgroundTraffic(
                 new InetSocketAddress(
                         InetAddress.getLoopbackAddress(),

@@ -3,6 +3,7 @@ package io.flomd.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import io.flomd.server.TestClient;
 import java.net.InetAddress;
@@ -71,8 +72,15 @@ class PrometheusQueriesTest {
     @BeforeAll
     void scrapeAServiceInUse(@TempDir Path directory) throws Exception {
         RenderedChart chart = Chart.render("host-network");
-        try (ConfigurableApplicationContext context =
-                ChartService.start(chart, directory, "--flom.network.network-interface=lo")) {
+        try (ConfigurableApplicationContext context = ChartService.start(
+                chart,
+                directory,
+                "--flom.network.network-interface=lo",
+                "--flom.cluster.data-directory=" + directory.resolve("locks"))) {
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() ->
+                            context.getBean(LockServiceHealth.class).status().isReady());
+
             FlomServer server = context.getBean(FlomServer.class);
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
             try (TestClient holder = new TestClient(address);

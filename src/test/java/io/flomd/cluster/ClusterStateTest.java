@@ -17,11 +17,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LeaseCommand;
+import io.flomd.table.LeaseKey;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.LockTable;
+import io.flomd.table.LockTimes;
 import io.flomd.table.LockView;
 import io.flomd.table.SessionEnd;
+import io.flomd.table.SessionInfo;
 import io.flomd.table.SnapshotWriter;
 import io.flomd.table.WholeTable;
 import java.util.ArrayList;
@@ -31,6 +37,8 @@ import org.junit.jupiter.api.Test;
 /** Tests how log entries change the replicated state: terms, epochs, command numbering and membership leases. */
 class ClusterStateTest {
     private static final long GRACE = 35_000_000;
+    private static final long MINUTE = 60_000_000;
+    private static final LeaseKey KEY = new LeaseKey(1, 2);
 
     private final List<LockEffect> effects = new ArrayList<>();
     private final ClusterState table = new ClusterState((command, itsEffects) -> effects.addAll(itsEffects));
@@ -388,5 +396,64 @@ class ClusterStateTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> table.apply(1, entry(1, 1, new byte[] {99})))
                 .withMessageContaining("kind 99");
+    }
+
+    /** Gives a lease two locks with a keep time of 50 minutes and a hold time of one hour, and releases the first. */
+    private void beginWithKeptLock(int level) {
+        beginWithHolder(level);
+        LockTimes times = new LockTimes(0, 60 * MINUTE, 50 * MINUTE);
+        table.apply(
+                1,
+                entry(
+                        1,
+                        1,
+                        commands(
+                                2,
+                                1,
+                                1,
+                                List.of(
+                                        new LeaseCommand.Open(
+                                                KEY, 0, new SessionInfo("test", "nowhere", null, 0), MINUTE),
+                                        new LeaseCommand.Acquire(
+                                                KEY,
+                                                1,
+                                                0,
+                                                new AcquireRequest(
+                                                        ResourceName.of("kept"), LockMode.EX, 0, false, true, 0),
+                                                times),
+                                        new LeaseCommand.Acquire(
+                                                KEY,
+                                                2,
+                                                0,
+                                                new AcquireRequest(
+                                                        ResourceName.of("running"), LockMode.EX, 0, false, true, 0),
+                                                times),
+                                        new LeaseCommand.Release(KEY, 1, 0, false)))));
+    }
+
+    @Test
+    void keepTimeCountsOutageAndEndsDuringGracePeriodOfElection() {
+        beginWithKeptLock(5);
+        table.apply(2, start(2, LEASE, WALL + 1 + 50 * MINUTE - LEASE / 2));
+        requireReleaseAt(2, LEASE / 2, "kept");
+    }
+
+    @Test
+    void clockThatIsYearsAheadEndsNoLockOfLiveHolder() {
+        beginWithKeptLock(5);
+        table.apply(2, start(2, LEASE, WALL + 1_000_000 * MINUTE));
+        table.apply(2, entry(2, 2 * LEASE));
+        assertThat(held()).containsExactly("r", "running");
+        table.apply(2, entry(2, 2 * LEASE, commands(2, 1, 5, List.of(new LeaseCommand.Release(KEY, 2, 0, false)))));
+        assertThat(held())
+                .as("the outage also counts for a lock that is released later")
+                .containsExactly("r");
+    }
+
+    @Test
+    void keepTimeStandsStillDuringOutageBelowTableLevel5() {
+        beginWithKeptLock(4);
+        table.apply(2, start(2, LEASE, WALL + 60 * MINUTE));
+        requireReleaseAt(2, 50 * MINUTE, "kept");
     }
 }

@@ -12,6 +12,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import io.flomd.table.SnapshotWriter;
+import io.flomd.table.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,7 +36,8 @@ final class TestEntries {
     }
 
     static byte[] start(long term, long leaseMicros, long wallMicros) {
-        LockCommand.Configure settings = new LockCommand.Configure(0, 0, LockLimits.INITIAL, TableZone.UTC);
+        LockCommand.Configure settings =
+                new LockCommand.Configure(0, 0, LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC);
         return written(out -> EntryCodec.writeHead(
                 out, new Head(EntryCodec.VERSION, term, wallMicros, 0, new TermStart(leaseMicros, settings))));
     }

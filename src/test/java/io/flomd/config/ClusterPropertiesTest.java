@@ -106,7 +106,7 @@ class ClusterPropertiesTest {
      * otherwise grant locks independently of its cluster.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"node=n1", "data-directory=/data", "secret=hard-to-guess-0815", "bundle=nodes"})
+    @ValueSource(strings = {"node=n1", "secret=hard-to-guess-0815", "bundle=nodes"})
     void failsStartupWhenNodeIsConfiguredWithoutMembers(String setting, CapturedOutput output) {
         assertThatThrownBy(() -> StartTest.start(
                         "--spring.main.web-application-type=none",
@@ -124,7 +124,7 @@ class ClusterPropertiesTest {
         assertThatThrownBy(() ->
                         withoutMembers("n1", "/data", "hard-to-guess-0815").check())
                 .isInstanceOf(StartException.class)
-                .hasMessageStartingWith("flom.cluster has node, data-directory, secret but no members, ");
+                .hasMessageStartingWith("flom.cluster has node, secret but no members, ");
     }
 
     @Test
@@ -157,5 +157,16 @@ class ClusterPropertiesTest {
     void lowersSnapshotThresholdWhenHeapIsSmall() {
         assertThat(ClusterNode.snapshotBytes(16 << 20, 1L << 30)).isEqualTo(16 << 20);
         assertThat(ClusterNode.snapshotBytes(16 << 20, 128L << 20)).isEqualTo(8 << 20);
+    }
+
+    @Test
+    void listensOnAllAddressesWhenOnlyItsOwnNameResolvesToLoopback() {
+        List<String> members = List.of("n1=host1", "n2=host2", "n3=host3");
+        assertThat(node(members, "", "nodes").listenHost("host1"::equals)).isNull();
+        assertThat(node(members, "", "nodes").listenHost(host -> false)).isEqualTo("host1");
+        assertThat(node(members, "", "nodes").listenHost(host -> true)).isEqualTo("host1");
+        assertThat(node(members, "192.0.2.1", "nodes").listenHost("host1"::equals))
+                .isEqualTo("192.0.2.1");
+        assertThat(onLoopback(3).listenHost("127.0.0.1"::equals)).isEqualTo("127.0.0.1");
     }
 }

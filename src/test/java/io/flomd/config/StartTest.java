@@ -81,7 +81,8 @@ class StartTest {
             awaitLog(context);
             assertThat(output.getOut().lines().filter(line -> line.contains(" INFO ") || line.contains(" WARN ")))
                     .filteredOn(line -> !line.contains("joined multicast group"))
-                    .hasSize(7)
+                    .hasSize(8)
+                    .anyMatch(line -> line.contains("locks do not survive a restart"))
                     .allMatch(line -> line.length() < 250)
                     .anyMatch(line -> line.contains("limits are sized for a heap of "))
                     .anyMatch(line -> line.endsWith("the console is at http://127.0.0.1:" + httpPort(context) + "/"))

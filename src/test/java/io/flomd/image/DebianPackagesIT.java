@@ -24,7 +24,9 @@ class DebianPackagesIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String INSTALL = "apt-get install -q -y --no-install-recommends ";
 
-    /** Configures a single-node cluster, so that locks survive a restart. */
+    private static final String LOG = "until journalctl -u flomd | grep 'survive a restart'; do sleep 0.1; done";
+
+    /** Configures a single-node cluster. */
     private static final String NODE = """
             cat >/etc/flomd/application.yml <<END
             flom.cluster:
@@ -67,8 +69,15 @@ class DebianPackagesIT {
                 .containsPattern("flomd\\.(jsa|aot)");
         revokeLock();
         upgradeALibrary();
+        assertThat(run(LOG)).contains("keep times and sequences survive a restart");
+        assertThat(run("cat /proc/net/tcp /proc/net/tcp6 | grep -c ' 0A '"))
+                .as("the lock port and the HTTP port")
+                .isEqualTo("2");
 
-        run(NODE + "systemctl restart flomd");
+        run(
+                "(flom --lease -r /job -- sh -c 'touch /tmp/working; while [ -e /tmp/working ]; do sleep 0.1; done'; echo status $?) >/tmp/leased 2>&1 &"
+                        + " until [ -e /tmp/working ]; do sleep 0.1; done");
+        run("systemctl restart flomd");
         run("flom -r /kept --take=1h");
         makeNextVersion();
         run(INSTALL + "/srv/next.deb");
@@ -76,6 +85,17 @@ class DebianPackagesIT {
         assertThat(host.run("flom -r /kept -o 0 -- echo never").status())
                 .as("the lock outlives the upgrade")
                 .isEqualTo(98);
+
+        assertThat(host.run("flom -r /job -o 35s -- echo never").status())
+                .as("the job holds its lock for longer than its lease would last")
+                .isEqualTo(98);
+        assertThat(run("rm /tmp/working; until grep -q status /tmp/leased; do sleep 0.1; done; cat /tmp/leased"))
+                .isEqualTo("status 0");
+
+        run(NODE + "systemctl restart flomd");
+        assertThat(run("flom -r /kept -o 0 -- echo free"))
+                .as("a new cluster starts empty")
+                .isEqualTo("free");
 
         run("apt-get remove -q -y flomd");
         assertThat(host.run("systemctl is-active flomd").output()).isEqualTo("inactive");
@@ -101,6 +121,7 @@ class DebianPackagesIT {
 
         assertThat(run("dpkg-query --show --showformat='${Version}' flomd"))
                 .isEqualTo(run("dpkg-deb --field /srv/flomd.deb Version"));
+        assertThat(run("ls /etc/flomd")).as("an upgrade changes no storage").isEqualTo("application.yml");
         assertThat(run(process)).as("the upgrade restarts the service").isNotEqualTo(before);
         assertThat(run("flom -r /backup -- echo locked")).isEqualTo("locked");
         assertThat(host.run("flom -r /kept -o 0 -- echo never").status())

@@ -3,6 +3,7 @@ package io.flomd.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.flomd.engine.HoldEnds;
 import io.flomd.journal.Span.End;
 import io.flomd.journal.Span.Kind;
 import io.flomd.observability.Meters;
@@ -90,7 +91,7 @@ class TimelineTest {
                         span -> (span.untilMicros() - BEGIN) / SECOND,
                         Span::details)
                 .containsExactly(
-                        tuple("web3", "report", Kind.HOLD, End.RELEASED, 5L, 7L, null),
+                        tuple("web3", "report", Kind.HOLD, End.DISCONNECTED, 5L, 7L, null),
                         tuple("web1", "backup", Kind.HOLD, End.REVOKED, 0L, 5L, "it hangs"),
                         tuple("web3", "report", Kind.WAIT, End.GRANTED, 0L, 5L, null),
                         tuple("web2", "skipped", Kind.WAIT, End.REFUSED, 0L, 0L, null));
@@ -181,7 +182,8 @@ class TimelineTest {
                         .map(effect -> effect instanceof LockEffect.OfPart part ? part.effect() : effect)
                         .toList();
                 recorder.begin(command, effects);
-                effects.forEach(effect -> recorder.record(command, effect, null));
+                effects.forEach(effect -> recorder.record(
+                        command, effect, null, HoldEnds.in(effects).causeOf(effect)));
                 recorder.end();
             }
             assertThat(recorder.openRequests()).isZero();

@@ -182,6 +182,11 @@ public final class ClusterNodes implements AutoCloseable {
     }
 
     public void start(String name) {
+        processes.put(name, hosts.get(name).start(command(name).toArray(new String[0])));
+    }
+
+    /** Returns the command line of a node. */
+    public List<String> command(String name) {
         String members =
                 names.stream().map(member -> member + "=" + logAddress(member)).collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(List.of("env"));
@@ -199,14 +204,16 @@ public final class ClusterNodes implements AutoCloseable {
                 "--flom.daemon.socket-name=" + socket(name),
                 "--flom.discovery.enabled=false"));
         if (layout != Layout.IN_MEMORY) {
+            command.add("--flom.cluster.data-directory=" + directory(name));
+        }
+        if (layout == Layout.THREE_NODES) {
             command.addAll(List.of(
                     "--flom.cluster.members=" + members,
                     "--flom.cluster.node=" + name,
-                    "--flom.cluster.secret=correct horse battery",
-                    "--flom.cluster.data-directory=" + directory(name)));
+                    "--flom.cluster.secret=correct horse battery"));
         }
         command.addAll(installation.settings());
-        processes.put(name, hosts.get(name).start(command.toArray(new String[0])));
+        return command;
     }
 
     public void awaitReady(String name) {
@@ -315,7 +322,7 @@ public final class ClusterNodes implements AutoCloseable {
         signal(name, "STOP");
     }
 
-    void thaw(String name) {
+    public void thaw(String name) {
         signal(name, "CONT");
     }
 

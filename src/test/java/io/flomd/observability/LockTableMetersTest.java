@@ -163,7 +163,7 @@ class LockTableMetersTest {
         acquire(elsewhere, "b", LockMode.EX, true);
         acquire(elsewhere, "a", LockMode.EX, true);
 
-        apply(new LockCommand.LoseSessions(7, 1, 1, true, nowMicros));
+        apply(new LockCommand.LoseSessions(7, 1, 1, nowMicros));
         assertThat(registry.get("flom.waits.ended").counters())
                 .filteredOn(counter -> counter.count() == 1)
                 .hasSize(1);

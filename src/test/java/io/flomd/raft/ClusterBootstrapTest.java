@@ -8,6 +8,7 @@ import io.flomd.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -29,7 +30,8 @@ class ClusterBootstrapTest {
     }
 
     private static NodeHandshake handshake(NodeRecord record, int listed) {
-        return new NodeHandshake(record, 0, new NodeSettings.Release("of the test", 2), members(listed), true, -1, "");
+        return new NodeHandshake(
+                record, 0, new NodeSettings.Release("of the test", 2), members(listed), true, -1, "", Map.of());
     }
 
     private static NodeRecord member(String id) {
@@ -110,7 +112,7 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void marksOldMemberAsRemovedAfterClusterRecovery() {
+    void recognizesRecoveredClusterButKeepsItsLog() {
         NodeRecord own = member("n1@01");
         NodeAddress survivor = new NodeAddress("n2@22", "host2:28016");
         NodeRecord twiceRecovered =
@@ -119,12 +121,10 @@ class ClusterBootstrapTest {
         NodeRecord foreign =
                 NodeRecord.empty("n3@03").prepared(new UUID(7, 8), List.of()).member();
 
-        assertThat(ClusterBootstrap.merge(handshake(own, 3), handshake(joined, 3))
-                        .state())
-                .isEqualTo(State.REMOVED);
-        assertThat(ClusterBootstrap.merge(handshake(joined, 3), handshake(own, 3)))
-                .isEqualTo(joined);
-        assertThat(ClusterBootstrap.merge(handshake(own, 3), handshake(foreign, 3)))
+        assertThat(own.isSupersededBy(joined)).isTrue();
+        assertThat(joined.isSupersededBy(own)).isFalse();
+        assertThat(own.isSupersededBy(foreign)).isFalse();
+        assertThat(ClusterBootstrap.merge(handshake(own, 3), handshake(joined, 3)))
                 .isEqualTo(own);
     }
 

@@ -9,6 +9,7 @@ import io.flomd.testing.MostlyWaits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
 
 /** Tests restarting a cluster from one node, after the loss of the majority or from a backup. */
 @MostlyWaits
@@ -237,6 +240,66 @@ class ClusterRecoveryTest {
             nodes.requestRecovery("n1");
             assertThatThrownBy(() -> nodes.start("n1")).hasMessageContaining("it has no log to recover from");
             assertThat(nodes.start("n1").disk().cluster()).isNull();
+        }
+    }
+
+    /** Returns a spare host with a backup of n1 and a request to recover from it. The live cluster stays stopped. */
+    private TestNodes spareHost(TestNodes live, String secret) throws IOException {
+        live.commit("before");
+        live.awaitAll("before");
+        live.members.forEach(member -> live.stop(member.name()));
+        TestNodes spare = new TestNodes(root.resolve("spare"), 1, secret);
+        spare.lists.put("n1", live.elsewhere("n1"));
+        FileSystemUtils.copyRecursively(live.disk("n1"), spare.disk("n1"));
+        spare.requestRecovery("n1");
+        return spare;
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"the secret of the cluster", "the secret of someone else"})
+    void refusesRestoreOnSpareHostWhileOriginalIsRunning(String secret) throws Exception {
+        try (TestNodes live = new TestNodes(root, 1, "the secret of the cluster").startAll();
+                TestNodes spare = spareHost(live, secret)) {
+            live.start("n1");
+            assertThatThrownBy(() -> spare.start("n1"))
+                    .hasMessageContainingAll("but n1=" + live.address("n1"), "running");
+        }
+    }
+
+    @Test
+    void liveClusterIgnoresRestoredCopyThatContactsIt() throws Exception {
+        try (TestNodes live = new TestNodes(root, 3, null).startAll();
+                TestNodes spare = spareHost(live, null)) {
+            spare.start("n1");
+            spare.stop("n1");
+            live.startAll().commit("live");
+            spare.start("n1");
+            spare.commit("drill");
+            live.commit("after");
+            live.awaitAll("before", "live", "after");
+        }
+    }
+
+    @Test
+    void workingMajorityKeepsItsLogWhenMemberWasRecoveredByMistake() throws Exception {
+        try (TestNodes nodes = stoppedCluster()) {
+            nodes.requestRecovery("n1");
+            UUID copy = nodes.start("n1").disk().cluster();
+            nodes.stop("n1");
+            nodes.start("n2");
+            nodes.start("n3");
+            nodes.commit("live");
+            nodes.startPredecessor("n1");
+            for (String name : List.of("n2", "n3")) {
+                nodes.await(
+                        name + " to notice the copy",
+                        () -> Files.exists(nodes.disk(name).resolve("outlived-" + copy)));
+            }
+            nodes.stop("n2");
+            nodes.start("n2");
+            nodes.commit("after");
+            nodes.awaitEntries("n2", "before", "live", "after");
         }
     }
 }

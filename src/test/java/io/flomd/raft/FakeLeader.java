@@ -1,5 +1,7 @@
 package io.flomd.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +28,7 @@ final class FakeLeader implements AutoCloseable, StreamObserver<AppendEntriesRep
 
     final List<AppendEntriesReplyProto> replies = new CopyOnWriteArrayList<>();
     private final TestNodes nodes;
+    private final String follower;
     private final RaftRpcRequestProto.Builder from;
     private final ManagedChannel channel;
     private final StreamObserver<AppendEntriesRequestProto> requests;
@@ -40,6 +43,7 @@ final class FakeLeader implements AutoCloseable, StreamObserver<AppendEntriesRep
 
     FakeLeader(TestNodes nodes, String leader, String follower) throws Exception {
         this.nodes = nodes;
+        this.follower = follower;
         UUID cluster = Objects.requireNonNull(NodeRecord.of(
                         Files.readAllBytes(nodes.settings(follower).directory().resolve("node")))
                 .cluster());
@@ -58,14 +62,10 @@ final class FakeLeader implements AutoCloseable, StreamObserver<AppendEntriesRep
     /** Tries each term to find that of the follower's last entry. Then appends an entry with this leader's term. */
     void begin() {
         long next = nextIndex();
-        for (previousTerm = 1; previousTerm < term; previousTerm++) {
-            send(next, 1, 10);
-            if (reply().getResult() == AppendResult.SUCCESS) {
-                previousTerm = term;
-                return;
-            }
-        }
-        throw new AssertionError("no term fits the last entry");
+        previousTerm = nodes.log(follower).disk().lastTerm();
+        send(next, 1, 10);
+        assertThat(reply().getResult()).isEqualTo(AppendResult.SUCCESS);
+        previousTerm = term;
     }
 
     void send(long firstIndex, int count, int bytes) {

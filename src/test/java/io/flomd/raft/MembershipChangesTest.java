@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -175,7 +176,8 @@ class MembershipChangesTest {
             assertThatThrownBy(() -> leader.add("n2", stub.address()))
                     .hasMessage("n2 belongs to another cluster; empty its data directory first");
 
-            answer.set(new NodeHandshake(empty, 0, new NodeSettings.Release("old", 1), List.of(), true, -1, ""));
+            answer.set(
+                    new NodeHandshake(empty, 0, new NodeSettings.Release("old", 1), List.of(), true, -1, "", Map.of()));
             assertThatThrownBy(() -> leader.add("n2", stub.address()))
                     .hasMessageContaining(
                             "runs flomd old, which supports levels up to 1, but the cluster is at level" + " 2");
@@ -189,6 +191,26 @@ class MembershipChangesTest {
             assertThat(leader.status().members())
                     .extracting(LogStatus.Member::address)
                     .containsExactly(nodes.address("n1"));
+        }
+    }
+
+    @Test
+    void removalWaitsForLeader() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            nodes.commit("before");
+            nodes.awaitAll("before");
+            nodes.stop("n3");
+            nodes.stop("n2");
+            RatisLog survivor = nodes.log("n1");
+            nodes.await("n1 to lose its majority", () -> survivor.status().leader() == null);
+            FutureTask<Void> removal = new FutureTask<>(() -> {
+                survivor.remove("n3", "the test");
+                return null;
+            });
+            new Thread(removal).start();
+            nodes.start("n2");
+            removal.get();
+            assertThat(survivor.status().members()).hasSize(2);
         }
     }
 }

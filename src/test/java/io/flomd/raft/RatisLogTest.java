@@ -69,9 +69,8 @@ class RatisLogTest {
                     .containsOnlyNulls();
             assertThat(nodes.log(away).status().members())
                     .filteredOn(member -> !member.name().equals(away))
-                    .allSatisfy(other -> assertThat(other)
-                            .extracting(LogStatus.Member::answers, LogStatus.Member::entriesBehind)
-                            .containsOnlyNulls());
+                    .extracting(LogStatus.Member::entriesBehind)
+                    .containsOnlyNulls();
             nodes.stop(away);
             nodes.commit("second");
             nodes.await(

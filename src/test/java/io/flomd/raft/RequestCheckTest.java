@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class RequestCheckTest {
     private final AtomicInteger predecessorCalls = new AtomicInteger();
-    private final RequestCheck check = new RequestCheck("n1", () -> null, why -> {}, predecessorCalls::incrementAndGet);
+    private final RequestCheck check =
+            new RequestCheck("n1", () -> null, () -> true, why -> {}, predecessorCalls::incrementAndGet);
 
     private static RaftRpcRequestProto.Builder requestFor(String node) {
         return RaftRpcRequestProto.newBuilder().setReplyId(ByteString.copyFromUtf8(node));

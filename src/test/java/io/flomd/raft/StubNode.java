@@ -52,7 +52,8 @@ final class StubNode implements AutoCloseable {
     /** Returns a handshake in the current format, from a node whose member list contains only itself. */
     static NodeHandshake handshake(NodeRecord record) {
         NodeAddress own = new NodeAddress(record.node(), "127.0.0.1:1");
-        return new NodeHandshake(record, 0, new NodeSettings.Release("of the test", 2), List.of(own), true, -1, "");
+        return new NodeHandshake(
+                record, 0, new NodeSettings.Release("of the test", 2), List.of(own), true, -1, "", Map.of());
     }
 
     /** Returns a handshake in the format of release 0.4 (a51e15c), with n1 as the only listed member. */

@@ -46,8 +46,7 @@ class CompoundPropertiesTest {
         Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
             List<LockCommand> steps = new ArrayList<>(trace.steps());
             for (int node = 0; node < 2; node++) {
-                steps.add(
-                        steps.size() * (node + 2) / 4, new LockCommand.LoseSessions(node, 0, Long.MAX_VALUE, true, 0));
+                steps.add(steps.size() * (node + 2) / 4, new LockCommand.LoseSessions(node, 0, Long.MAX_VALUE, 0));
             }
             Trace withLosses = new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
             checkWithReplica(withLosses);

@@ -30,6 +30,7 @@ final class EffectText {
                 .replaceFirst("^LeaseReply", "Stands")
                 .replaceFirst(", status=", ", standing=")
                 .replace(", parts=[]", "")
+                .replaceFirst(", isProvisional=\\w+", "")
                 .replaceFirst(", options=AcquireOptions\\[[^]]*]", "");
     }
 

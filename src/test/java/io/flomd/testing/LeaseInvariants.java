@@ -33,6 +33,9 @@ final class LeaseInvariants {
                 .filter(effect -> effect instanceof LockEffect.LeaseReply)
                 .count();
         require(answers == (command instanceof LeaseCommand ? 1 : 0), "not one answer to each command", effects);
+        if (command instanceof LockCommand.CountOutage outage) {
+            keptUntil.replaceAll((keeper, until) -> until - outage.outageMicros());
+        }
         boolean mayEnd = command instanceof LockCommand.Tick tick && tick.endsLeases();
         for (LockEffect effect : effects) {
             require(mayEnd || !(effect instanceof LockEffect.Expired), "a lock ended by time before its time", effect);

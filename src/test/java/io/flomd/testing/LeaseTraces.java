@@ -82,13 +82,18 @@ public final class LeaseTraces {
         return among(Traces.withOptions(random), random);
     }
 
-    /** A trace in which the cluster is recovered up to three times. */
+    /** A trace in which the cluster has up to three recoveries and as many outages. */
     public static Trace withRecoveries(Random random) {
         Trace trace = mixed(random);
         List<LockCommand> steps = new ArrayList<>(trace.steps());
         for (int left = 1 + random.nextInt(3); left > 0 && !steps.isEmpty(); left--) {
             int index = random.nextInt(steps.size());
             steps.add(index, new LockCommand.Recover(steps.get(index).nowMicros()));
+            index = random.nextInt(steps.size());
+            steps.add(
+                    index,
+                    new LockCommand.CountOutage(
+                            1L << random.nextInt(26), steps.get(index).nowMicros()));
         }
         return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
     }

@@ -259,14 +259,28 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return null;
     }
 
-    /** Expires the leases and requests whose deadline has passed. One call does at most 200 units of work. */
-    void endWhatIsDue() {
-        ended.removeIf(old -> old.atMicros + REMEMBERED_MICROS <= monotonicMicros);
+    void countOutage(long micros) {
+        kept.replaceAll(one -> one.freeMicros == Long.MAX_VALUE
+                ? one
+                : new Kept(one.keeper, Math.max(monotonicMicros, one.freeMicros - micros), one.order));
+        leases.forEach(lease -> lease.requests.forEach(request -> request.keptUntilMicros -= micros));
+    }
+
+    /**
+     * Ends the keep times that have passed and, if allowed, expires leases and requests. One call does at most 200
+     * units of work.
+     */
+    void endWhatIsDue(boolean endsLeases) {
+        ended.removeIf(old -> endsLeases && old.atMicros + REMEMBERED_MICROS <= monotonicMicros);
         int work = 0;
-        while (work < WORK_PER_COMMAND && nextDeadlineMicros() <= monotonicMicros) {
+        while (work < WORK_PER_COMMAND) {
             Due next = dues().stream()
+                    .filter(due -> due.atMicros <= monotonicMicros && (endsLeases || due.what instanceof Kept))
                     .min(Comparator.comparingLong(Due::atMicros).thenComparingLong(Due::order))
-                    .orElseThrow();
+                    .orElse(null);
+            if (next == null) {
+                return;
+            }
             if (next.what instanceof ReferenceLease lease) {
                 work += 1 + state.locksOf(lease.session.id);
                 end(lease, SessionEnd.EXPIRED, null);

@@ -112,9 +112,7 @@ public final class ReferenceLockTable implements LockCommand.Handler {
 
     @Override
     public void onTick(LockCommand.Tick command) {
-        if (command.endsLeases()) {
-            leases.endWhatIsDue();
-        }
+        leases.endWhatIsDue(command.endsLeases());
     }
 
     @Override
@@ -209,6 +207,11 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     @Override
     public void onRaiseLevel(LockCommand.RaiseLevel command) {
         throw new IllegalArgumentException(command.toString());
+    }
+
+    @Override
+    public void onCountOutage(LockCommand.CountOutage command) {
+        leases.countOutage(command.outageMicros());
     }
 
     @Override

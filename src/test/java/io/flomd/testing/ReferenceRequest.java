@@ -153,7 +153,8 @@ record ReferenceRequest(
                     request.name(),
                     request.mode(),
                     request.quantity(),
-                    nowMicros - sinceMicros);
+                    nowMicros - sinceMicros,
+                    request.whole != null && request.whole.phase != ReferenceCompound.Phase.HELD);
         }
     }
 

@@ -257,6 +257,8 @@ final class ApiModel {
      * @param purpose purpose of the lock; present in every event of its request
      * @param locks number of locks of the request; absent for one
      * @param requested for a child lock, the name that the client requested
+     * @param cause for a released or kept event, why the hold ended if its holder did not release it: disconnected,
+     *     node-lost, not-renewed, expired, revoked, or unused if the request never got all its locks
      */
     record Event(
             String id,
@@ -277,7 +279,8 @@ final class ApiModel {
             @Nullable String group,
             @Nullable String purpose,
             @Nullable Integer locks,
-            @Nullable String requested) {}
+            @Nullable String requested,
+            @Nullable String cause) {}
 
     /** Statistics of one second. Wait times are absent if no request had to wait. */
     record Stats(

@@ -51,6 +51,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
      * @param lastTerm term of the last entry on this node's disk, committed or not; 0 if there is none
      * @param lastIndex index of that entry; -1 if there is none
      * @param leaseLeftMillis how much longer this node may serve its clients without another heartbeat from the cluster
+     * @param spareNodes how many more nodes may be stopped without ending the majority
      * @param clockProblem set if this node refuses to lead because its clock differs too much from the other nodes'
      *     clocks
      */
@@ -72,7 +73,8 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
             List<Member> members,
             @Nullable String clockProblem,
             long logBytes,
-            long freeBytes) {}
+            long freeBytes,
+            int spareNodes) {}
 
     /**
      * A node of the cluster.
@@ -80,8 +82,8 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
      * @param id member id, which changes when the node gets an empty data directory
      * @param address host and port of the node's replicated log
      * @param level last table level that the node has announced; null if it never accepted clients
-     * @param answers whether the node responds to the leader; only the leader reports this, and only for the other
-     *     nodes
+     * @param answers whether the node responds to this one; absent for this node itself
+     * @param serves whether the cluster accepts clients through the node, which requires its heartbeats
      * @param entriesBehind number of entries that the node has yet to receive; the leader reports it for all nodes,
      *     others for themselves
      */
@@ -93,7 +95,8 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
             boolean leads,
             @Nullable Integer level,
             @Nullable Boolean answers,
-            @Nullable Long entriesBehind) {}
+            @Nullable Long entriesBehind,
+            boolean serves) {}
 
     List<ApiRoute> routes() {
         return List.of(
@@ -197,10 +200,12 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
                                 member.name().equals(known.leader()),
                                 status.levels().nodes().get(member.id()),
                                 member.answers(),
-                                member.entriesBehind()))
+                                member.entriesBehind(),
+                                status.openNodes().contains(member.id())))
                         .toList(),
                 part.log().clock().problem(),
                 storage.logBytes(),
-                storage.freeBytes());
+                storage.freeBytes(),
+                status.spareNodes(known));
     }
 }

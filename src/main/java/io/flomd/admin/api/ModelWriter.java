@@ -2,6 +2,7 @@ package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
 import io.flomd.admin.Claim.SessionClient;
+import io.flomd.engine.HoldEnd;
 import io.flomd.journal.JournalEvent;
 import io.flomd.journal.LockStats;
 import io.flomd.journal.Span;
@@ -215,6 +216,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
             writer.options = ofTable.options();
             writer.origin = ofTable.origin();
             writer.requested = ofTable.requested();
+            writer.end = ofTable.end();
             writer.write(ofTable.effect());
         } else if (event instanceof JournalEvent.OfLease ofLease) {
             writer.is("expired", ofLease.mode());
@@ -245,6 +247,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
         private AcquireOptions options = AcquireOptions.NONE;
         private Span.Origin origin = Span.Origin.PLAIN;
         private @Nullable ResourceName requested;
+        private @Nullable HoldEnd end;
 
         EventWriter(JournalEvent event) {
             this.event = event;
@@ -271,7 +274,8 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                     options.group(),
                     origin.options().reason(),
                     locks(origin),
-                    requested == null ? null : requested.text());
+                    requested == null ? null : requested.text(),
+                    end == null || end == HoldEnd.RELEASED ? null : MeterNames.of(end));
         }
 
         private void is(String word, @Nullable LockMode ofMode) {

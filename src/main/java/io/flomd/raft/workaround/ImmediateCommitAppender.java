@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -39,6 +40,11 @@ final class ImmediateCommitAppender extends GrpcLogAppender {
     @Override
     public AwaitForSignal getEventAwaitForSignal() {
         return events;
+    }
+
+    @Override
+    public GrpcServicesImpl getServerRpc() {
+        return (GrpcServicesImpl) GuardedRpc.unwrap(getServer().getRaftServer().getServerRpc());
     }
 
     /**

@@ -11,18 +11,21 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * A variant of the gRPC transport of Ratis 3.3.0 that installs three workarounds: {@link ImmediateCommitAppender},
- * {@link SequentialAppends} and {@link FollowerConfiguration}. Ratis instantiates this class by reflection.
+ * A variant of the gRPC transport of Ratis 3.3.0 that installs four workarounds: {@link GuardedRpc},
+ * {@link ImmediateCommitAppender}, {@link SequentialAppends} and {@link FollowerConfiguration}. Ratis instantiates this
+ * class by reflection.
  */
 public final class PatchedGrpc implements RpcType {
     private static final String FOLLOWERS = Followers.class.getName();
+    private static final String OPTIONS = GuardedRpc.class.getName();
 
     /**
      * Puts the {@link Followers} into the parameters that Ratis passes to {@link #newFactory}, so that the factory can
      * register each new log appender there.
      */
-    public static void register(Parameters parameters, Followers followers) {
+    public static void register(Parameters parameters, Followers followers, GuardedRpc.Options options) {
         parameters.put(FOLLOWERS, followers, Followers.class);
+        parameters.put(OPTIONS, options, GuardedRpc.Options.class);
     }
 
     @Override
@@ -37,15 +40,17 @@ public final class PatchedGrpc implements RpcType {
 
     private static final class Factory extends GrpcFactory {
         private final Followers followers;
+        private final GuardedRpc.Options options;
 
         Factory(Parameters parameters) {
             super(parameters);
             followers = parameters.getNonNull(FOLLOWERS, Followers.class);
+            options = parameters.getNonNull(OPTIONS, GuardedRpc.Options.class);
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return super.newRaftServerRpc(SequentialAppends.of(server));
+            return GuardedRpc.of(super.newRaftServerRpc(SequentialAppends.of(server)), options);
         }
 
         @Override

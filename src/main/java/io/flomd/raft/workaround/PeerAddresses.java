@@ -74,7 +74,7 @@ public final class PeerAddresses {
             return;
         }
         PeerProxyMap<? extends Closeable> connections =
-                ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
+                ((RaftServerRpcWithProxy<?, ?>) GuardedRpc.unwrap(server.getServerRpc())).getProxies();
         RaftPeer peer = RaftPeer.newBuilder().setId(node).setAddress(address).build();
         CheckedSupplier<? extends Closeable, IOException> before = connections.computeIfAbsent(peer);
         try {

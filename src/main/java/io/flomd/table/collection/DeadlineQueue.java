@@ -2,6 +2,7 @@ package io.flomd.table.collection;
 
 import java.util.Arrays;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A binary heap of items, ordered by deadline and then by {@link Item#order}. Each item stores its heap index, so it
@@ -64,6 +65,20 @@ public final class DeadlineQueue<T extends DeadlineQueue.Item> {
             T item = (T) heap[1];
             schedule(item, Long.MAX_VALUE);
             work += action.applyAsInt(item);
+        }
+    }
+
+    /** Returns the item that is due first, or null if the queue is empty. */
+    @SuppressWarnings("unchecked") // only items of type T are added
+    public @Nullable T first() {
+        return size == 0 ? null : (T) heap[1];
+    }
+
+    /** Moves every deadline forward by the given time, but not to before {@code earliestMicros}. */
+    @SuppressWarnings("unchecked") // only items of type T are added
+    public void bringForward(long micros, long earliestMicros) {
+        for (Item item : Arrays.copyOfRange(heap, 1, size + 1)) {
+            schedule((T) item, Math.max(earliestMicros, item.deadlineMicros - micros));
         }
     }
 

@@ -11,6 +11,7 @@ import io.flomd.cluster.RefusedChangeException;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,8 @@ class ClusterHandlersTest {
     private final Log log = new Log();
     private final ApiServer api = new ApiServer(new ClusterPart(
             "n1",
-            () -> new ClusterStatus(null, 4_000_000, false, 0, 0, 1, new ClusterStatus.Levels(2, Map.of("n1", 2)), 1),
+            () -> new ClusterStatus(
+                    null, 4_000_000, false, 0, 0, Set.of("n1"), new ClusterStatus.Levels(2, Map.of("n1", 2)), 1),
             log));
 
     @AfterEach

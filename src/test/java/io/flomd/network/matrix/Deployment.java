@@ -1,5 +1,7 @@
 package io.flomd.network.matrix;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.flomd.client.Haproxy;
 import io.flomd.network.ClusterNodes;
 import io.flomd.network.ClusterNodes.Layout;
@@ -89,6 +91,17 @@ final class Deployment implements AutoCloseable {
                 "-m30",
                 "-XDELETE",
                 "-HAuthorization: Bearer " + OPERATOR_TOKEN);
+    }
+
+    void remove(String node) {
+        assertThat(nodes.curl(
+                        holderNode,
+                        "/api/v1/cluster/members/" + node + "?reason=test",
+                        "-m120",
+                        "-XDELETE",
+                        "-w%{http_code}",
+                        "-HAuthorization: Bearer " + OPERATOR_TOKEN))
+                .endsWith("200");
     }
 
     void hangDisk(String node) throws IOException {

@@ -8,7 +8,7 @@ import java.util.Set;
 final class Exemptions {
     private Exemptions() {}
 
-    /** A defect of the product, and the rules that it may break. */
+    /** A known shortcoming, and the rules that it may break. */
     record Defect(String cause, Set<Violation> violations) {}
 
     /**

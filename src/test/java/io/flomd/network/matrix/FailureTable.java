@@ -51,7 +51,12 @@ final class FailureTable {
                     LEADER_FROZEN,
                     LEADER_LOSES_POWER,
                     LEADER_MUTED -> read("node is killed", cell, client);
-            case FOLLOWER_DISK_HANGS, LEADER_DISK_HANGS, LEADER_PORT_BLOCKED -> read("Another node", cell, client);
+            case FOLLOWER_DISK_HANGS,
+                    LEADER_DISK_HANGS,
+                    LEADER_PORT_BLOCKED,
+                    FOLLOWER_REVERTED,
+                    RESTORE_DRILL,
+                    REMOVAL_DURING_ELECTION -> read("Another node", cell, client);
         };
     }
 

@@ -26,7 +26,10 @@ enum Fault {
     LEADER_STOPPED(Target.LEADER),
     FOLLOWER_DISK_HANGS(Target.OTHER_NODE),
     LEADER_DISK_HANGS(Target.OTHER_NODE),
-    LEADER_PORT_BLOCKED(Target.OTHER_NODE);
+    LEADER_PORT_BLOCKED(Target.OTHER_NODE),
+    FOLLOWER_REVERTED(Target.OTHER_NODE),
+    RESTORE_DRILL(Target.OTHER_NODE),
+    REMOVAL_DURING_ELECTION(Target.OTHER_NODE);
 
     /** What a fault strikes. Except for {@code OTHER_NODE}, a server is the one to which the holders are connected. */
     enum Target {
@@ -77,6 +80,13 @@ enum Fault {
             case FOLLOWER_DISK_HANGS ->
                 site.hangDisk(nodes.others(node, nodes.leader()).get(0));
             case LEADER_DISK_HANGS -> site.hangDisk(nodes.leader());
+            case FOLLOWER_REVERTED -> new Mistakes(site).revertFollower();
+            case RESTORE_DRILL -> new Mistakes(site).restoreOnSpareHost();
+            case REMOVAL_DURING_ELECTION -> {
+                String leader = nodes.leader();
+                nodes.kill(leader);
+                site.remove(leader);
+            }
             case OWN_DISK_HANGS -> site.hangDisk(node);
             case LEADER_PORT_BLOCKED ->
                 nodes.host(nodes.leader())
