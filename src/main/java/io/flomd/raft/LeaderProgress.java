@@ -77,8 +77,8 @@ final class LeaderProgress {
         if (nowMillis - appliedMillis >= patienceMillis) {
             return sample.flushed <= sample.applied ? Cause.DISK : Cause.TABLE;
         }
-        // Heartbeats get twice the time, because they are sent only at intervals and can be lost.
-        return nowMillis - pulseMillis >= 2 * patienceMillis ? Cause.HEARTBEATS : null;
+        // Heartbeats get more time, because they are sent only at intervals and can be lost.
+        return nowMillis - pulseMillis >= patienceMillis * 3 / 2 ? Cause.HEARTBEATS : null;
     }
 
     private void measureLatency(Sample sample) {

@@ -61,6 +61,7 @@ final class RatisNode implements AutoCloseable {
     private final AtomicLong calls = new AtomicLong();
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean mayVote;
+    private volatile long electableNanos = System.nanoTime();
 
     /** Guards {@link #lastMove}, and is held while a change of the configuration is submitted. */
     private final ReentrantLock changeLock = new ReentrantLock();
@@ -132,7 +133,12 @@ final class RatisNode implements AutoCloseable {
             ServerServiceDefinition service,
             RequestCheck check) {
         Parameters parameters = new Parameters();
-        PatchedGrpc.register(parameters, followers, new GuardedRpc.Options(!settings.isSingleServer(), check));
+        PatchedGrpc.register(parameters, followers, new GuardedRpc.Options(!settings.isSingleServer(), vote -> {
+            if (System.nanoTime() - electableNanos < 0) {
+                throw new IOException("this node has just resigned");
+            }
+            check.checkVote(vote);
+        }));
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, types) ->
@@ -177,6 +183,11 @@ final class RatisNode implements AutoCloseable {
         // Ratis starts with the addresses from the cluster's bootstrap, but the log may contain newer ones.
         addresses.follow(begun.getRaftConf().getAllPeers());
         division = begun;
+    }
+
+    /** Keeps this node from being elected for a while. It still votes for others. */
+    void declineVotesFor(Duration time) {
+        electableNanos = System.nanoTime() + time.toNanos();
     }
 
     /** Lets this node take part in elections. */

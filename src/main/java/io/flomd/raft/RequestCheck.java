@@ -1,7 +1,6 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.MemberIds;
-import io.flomd.raft.workaround.GuardedRpc;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -49,7 +48,7 @@ record RequestCheck(
         BooleanSupplier mayVote,
         Consumer<String> onStaleCopy,
         Runnable onPredecessorCalled)
-        implements ServerInterceptor, GuardedRpc.VoteCheck {
+        implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(RequestCheck.class);
 
     @Override
@@ -132,8 +131,8 @@ record RequestCheck(
         return null;
     }
 
-    @Override
-    public void check(RequestVoteReplyProto vote) throws IOException {
+    /** Throws if this vote for this node must not count. */
+    void checkVote(RequestVoteReplyProto vote) throws IOException {
         String problem = vote.getServerReply().getSuccess()
                 ? electionProblem(vote.getServerReply().getReplyId(), vote.getLastEntry())
                 : null;

@@ -5,6 +5,7 @@ import static io.flomd.raft.LeaderProgress.SAMPLE_MILLIS;
 import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.ReplicatedStateMachine;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +36,11 @@ final class StallMonitor implements AutoCloseable {
 
     /** How long a resignation waits for the chosen successor, before it leaves the choice to an election. */
     private static final long TRANSFER_MILLIS = 1_000;
+
+    /**
+     * For how long a leader that has resigned cannot be elected. It has the longest log, so it would often win again.
+     */
+    private static final Duration COOLING_OFF = Duration.ofSeconds(5);
 
     private final RatisNode node;
     private final ReplicatedStateMachine machine;
@@ -102,9 +108,11 @@ final class StallMonitor implements AutoCloseable {
     private void checkLeader(RaftServer.Division division) throws IOException {
         List<FollowerInfo> successors = successors(division);
         ReplicatedStateMachine.Pulse pulse = machine.pulse();
-        if (successors.isEmpty() || pulse == null || division.getInfo().getCurrentTerm() != term) {
+        if (division.getInfo().getCurrentTerm() != term) {
             term = division.getInfo().getCurrentTerm();
             progress = new LeaderProgress();
+        }
+        if (successors.isEmpty() || pulse == null) {
             return;
         }
         LeaderProgress.Cause cause = progress.check(new LeaderProgress.Sample(
@@ -139,6 +147,7 @@ final class StallMonitor implements AutoCloseable {
     private void resign(RaftServer.Division division, FollowerInfo successor, LeaderProgress.Cause cause)
             throws IOException {
         resignations.incrementAndGet();
+        node.declineVotesFor(COOLING_OFF);
         LOG.warn("this node resigns as the leader, because {}", cause.text);
         try {
             node.transfer(division, successor.getId(), TRANSFER_MILLIS);

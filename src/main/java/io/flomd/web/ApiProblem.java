@@ -162,6 +162,10 @@ public final class ApiProblem extends RuntimeException {
                 // Other responses need no extra header.
             }
         }
+        if (status == HttpStatus.SERVICE_UNAVAILABLE || status == HttpStatus.GATEWAY_TIMEOUT) {
+            // Behind a TCP proxy, a retry on the same connection would reach this node again.
+            headers.setConnection("close");
+        }
         return response.writeWith(
                 Mono.fromSupplier(() -> response.bufferFactory().wrap(text)));
     }

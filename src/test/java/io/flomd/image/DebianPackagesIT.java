@@ -75,7 +75,7 @@ class DebianPackagesIT {
                 .isEqualTo("2");
 
         run(
-                "(flom --lease -r /job -- sh -c 'touch /tmp/working; while [ -e /tmp/working ]; do sleep 0.1; done'; echo status $?) >/tmp/leased 2>&1 &"
+                "(flom --lease -r /job -- sh -c 'touch /tmp/working; while [ -e /tmp/working ]; do sleep 0.1; done'; echo exit $?) >/tmp/leased 2>&1 &"
                         + " until [ -e /tmp/working ]; do sleep 0.1; done");
         run("systemctl restart flomd");
         run("flom -r /kept --take=1h");
@@ -89,8 +89,8 @@ class DebianPackagesIT {
         assertThat(host.run("flom -r /job -o 35s -- echo never").status())
                 .as("the job holds its lock for longer than its lease would last")
                 .isEqualTo(98);
-        assertThat(run("rm /tmp/working; until grep -q status /tmp/leased; do sleep 0.1; done; cat /tmp/leased"))
-                .isEqualTo("status 0");
+        assertThat(run("rm /tmp/working; until grep -q exit /tmp/leased; do sleep 0.1; done; cat /tmp/leased"))
+                .isEqualTo("exit 0");
 
         run(NODE + "systemctl restart flomd");
         assertThat(run("flom -r /kept -o 0 -- echo free"))

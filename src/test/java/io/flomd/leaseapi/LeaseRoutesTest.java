@@ -297,6 +297,11 @@ class LeaseRoutesTest {
         assertThat(answer.body().path("type").asString())
                 .as(answer.body().toString())
                 .isEqualTo("urn:flomd:problem:" + type);
+        if (status == 503) {
+            assertThat(answer.header("Connection"))
+                    .as("a proxy must choose a node again")
+                    .isEqualTo("close");
+        }
         assertThat(answer.status()).isEqualTo(status);
         assertThat(answer.body().get("detail").asString()).isNotBlank();
     }

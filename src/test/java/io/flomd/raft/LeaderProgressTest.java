@@ -42,7 +42,7 @@ class LeaderProgressTest {
 
     @Test
     void resignsWhenItServesOnlyItsOwnClients() {
-        assertThat(verdict(now -> sample(now, now, now, now, 0))).isEqualTo("HEARTBEATS after 4000");
+        assertThat(verdict(now -> sample(now, now, now, now, 0))).isEqualTo("HEARTBEATS after 3000");
     }
 
     @Test
