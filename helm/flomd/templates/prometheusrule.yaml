@@ -206,6 +206,15 @@ spec:
             summary: 'Discovery queries are not being answered: {{ "{{ $labels.outcome }}" }}'
             description: 'Clients that rely on multicast discovery may not find flomd.'
             {{- include "flomd.runbook" (list $ "FlomdDiscoveryUnanswered") }}
+        - alert: FlomdGroupConflict
+          expr: >-
+            max by (namespace, job) (max_over_time(flom_discovery_other_tables{ {{- $series -}} }[2m])) > 0
+          labels:
+            {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
+          annotations:
+            summary: 'Another lock table answers in the multicast group'
+            description: 'Current clients take no locks, and older clients can run two jobs at once.'
+            {{- include "flomd.runbook" (list $ "FlomdGroupConflict") }}
         {{- end }}
         {{- if .Values.cluster.enabled }}
         - alert: FlomdNoLeader

@@ -230,6 +230,7 @@ interface Info {
   draining: boolean;
   environment?: { name: string; color?: string };
   alone?: boolean;
+  otherTables?: string[];
   cutOffMillis?: number;
 }
 

@@ -589,3 +589,23 @@ tests:
       - eval_time: 6m
         alertname: FlomdDrainStuck
         exp_alerts: []
+  # Another server answers in the group for a while.
+  - interval: 30s
+    input_series:
+      - series: 'flom_discovery_other_tables{namespace="locking",job="flomd"}'
+        values: '0x4 1x4 0x20'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: FlomdGroupConflict
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              namespace: locking
+              service: flomd
+              job: flomd
+            exp_annotations:
+              summary: 'Another lock table answers in the multicast group'
+              description: 'Current clients take no locks, and older clients can run two jobs at once.'
+      - eval_time: 10m
+        alertname: FlomdGroupConflict
+        exp_alerts: []

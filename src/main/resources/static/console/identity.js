@@ -15,6 +15,9 @@ export function health() {
     return { word: `Cut off for ${duration(info.cutOffMillis)}`, colour: 'bad', meaning: 'This node cannot reach its cluster. It shows the last known state of the locks.' };
   }
   if (!info.ready) return { word: 'Not ready', colour: 'bad', meaning: 'The server is not accepting lock clients.' };
+  if (info.otherTables) {
+    return { word: 'Group conflict', colour: 'bad', meaning: `Another lock table answers in this server's multicast group: ${visible(info.otherTables.join(', '))}. Stop one of the servers, or give each its own group.` };
+  }
   const down = cluster?.members.filter(isDown).map(({ name }) => name) ?? [];
   if (down.length) return { word: `${counted(down.length, 'node')} down`, colour: 'warn', meaning: `The cluster is running without ${down.join(' and ')}.` };
   return { word: 'Ready', colour: 'good', meaning: `The server is granting locks. Up for ${age(info.startedAt)}, since ${moment(info.startedAt)}.` };

@@ -283,3 +283,5 @@ spec:
           expr: max by (namespace, job) (flom_draining_seconds{namespace="locking",job="flomd"}) > 300
         - alert: FlomdDiscoveryUnanswered
           expr: sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{namespace="locking",job="flomd",outcome=~"limited|unreachable|not-listening|send-failed"}[5m])) > 0
+        - alert: FlomdGroupConflict
+          expr: max by (namespace, job) (max_over_time(flom_discovery_other_tables{namespace="locking",job="flomd"}[2m])) > 0

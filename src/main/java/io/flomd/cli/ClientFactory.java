@@ -8,6 +8,7 @@ import io.flomd.client.Keepalive;
 import io.flomd.client.ServerAddress;
 import io.flomd.resource.TaskName;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ClientFactory(CommandSettings settings, CommandContext context, long pid, String mark) {
     private static final Duration TRY_TIMEOUT = Duration.ofSeconds(30);
+    private static final String DNS_TTL = "networkaddress.cache.ttl";
 
     /**
      * Creates a client.
@@ -26,7 +28,20 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
      * @param program the program name that other clients see, or null if the client acquires no lock
      */
     FlomClient open(@Nullable String program, ClientObserver observer) {
+        if (context.ownsProcess() && settings.socketName == null) {
+            followMovedHosts();
+        }
         return new FlomClient(clientSettings(program), observer);
+    }
+
+    /**
+     * Shortens the JVM's DNS cache from 30 seconds to one, so that a holder finds a moved server before its lease ends.
+     */
+    private static void followMovedHosts() {
+        if (Security.getProperty(DNS_TTL) == null) {
+            Security.setProperty(DNS_TTL, "1");
+            Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        }
     }
 
     /** Returns the {@code user@host} prefix with which this user's processes appear in the server's listings. */
@@ -39,10 +54,7 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
         String traceparent = context.environment().get("TRACEPARENT");
         return ClientSettings.builder(server())
                 .networkInterface(settings.networkInterface)
-                .discovery(new DiscoverySettings(
-                        settings.discoveryAttempts,
-                        Duration.ofMillis(settings.discoveryTimeoutMillis),
-                        settings.discoveryTtl))
+                .discovery(discovery(settings))
                 .keepalive(new Keepalive(
                         settings.keepaliveTimeSeconds, settings.keepaliveIntervalSeconds, settings.keepaliveProbes))
                 .reconnectTimeout(Duration.ofMillis(settings.reconnectTimeoutMillis))
@@ -57,6 +69,11 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
                         OuterCommand.waiting(pid, context.environment().get(ProcessTree.MARK_VARIABLE)), mark))
                 .traceparent(() -> traceparent)
                 .build();
+    }
+
+    static DiscoverySettings discovery(CommandSettings settings) {
+        return new DiscoverySettings(
+                settings.discoveryAttempts, Duration.ofMillis(settings.discoveryTimeoutMillis), settings.discoveryTtl);
     }
 
     private ServerAddress server() {

@@ -3,6 +3,7 @@ package io.flomd.cli;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
+import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -62,13 +63,13 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
      * @param change returns whether the lock was still held
      */
     private int retry(BooleanSupplier change) throws CommandFailure, InterruptedException {
-        ServerSearch search = new ServerSearch(client, settings, context);
+        ServerSearch search = new ServerSearch(client, settings, context, null);
         try {
             while (true) {
                 try {
                     return status(change.getAsBoolean());
                 } catch (FlomException e) {
-                    if (!RequestFailures.isNoServer(e)) {
+                    if (!RetryPolicy.isOutage(e)) {
                         throw e;
                     }
                     search.replace(e);

@@ -5,7 +5,7 @@ import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
-import io.flomd.client.ServerUnavailableException;
+import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import java.net.URI;
 import java.time.Duration;
@@ -19,11 +19,16 @@ final class LockRequester {
     private final CommandTrace trace;
     private final ServiceHttp http;
 
-    LockRequester(FlomClient client, CommandSettings settings, CommandContext context, CommandTrace trace) {
+    LockRequester(
+            FlomClient client,
+            CommandSettings settings,
+            CommandContext context,
+            CommandTrace trace,
+            ServerContact contact) {
         this.client = client;
         this.settings = settings;
         this.failures = new RequestFailures(settings);
-        this.search = new ServerSearch(client, settings, context);
+        this.search = new ServerSearch(client, settings, context, contact);
         this.http = new ServiceHttp(settings, context);
         this.trace = trace;
     }
@@ -37,7 +42,10 @@ final class LockRequester {
             while (true) {
                 try {
                     return takesOver ? takeOver() : client.acquire(request());
-                } catch (ServerUnavailableException e) {
+                } catch (FlomException e) {
+                    if (!RetryPolicy.classify(e).isWorthWaiting()) {
+                        throw e;
+                    }
                     search.replace(e);
                 }
             }
@@ -66,7 +74,10 @@ final class LockRequester {
         try {
             try {
                 client.connect();
-            } catch (ServerUnavailableException e) {
+            } catch (FlomException e) {
+                if (!RetryPolicy.classify(e).isWorthWaiting()) {
+                    throw e;
+                }
                 if (settings.unicastAddress == null && settings.multicastAddress != null) {
                     trace.onDiscoveryFailed();
                 }

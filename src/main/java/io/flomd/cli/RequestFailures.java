@@ -4,26 +4,15 @@ import io.flomd.client.FlomException;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockNotAcquiredException.Reason;
 import io.flomd.client.ReplacedException;
+import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * Maps failures to acquire a lock to messages and exit statuses. The last line of each message is the one that FLoM
  * prints, because scripts depend on it. The line before it names the resource, the server and the cause.
  */
 record RequestFailures(CommandSettings settings) {
-    /** Return codes that mean that no server answered, or that the server failed while the request waited. */
-    private static final Set<ReturnCode> NO_SERVER = EnumSet.of(
-            ReturnCode.NETWORK_TIMEOUT,
-            ReturnCode.CONNECTION_CLOSED,
-            ReturnCode.CONNECTION_REFUSED,
-            ReturnCode.DAEMON_NOT_STARTED,
-            ReturnCode.CONNECT_ERROR,
-            ReturnCode.GETADDRINFO_ERROR,
-            ReturnCode.RECV_ERROR,
-            ReturnCode.SEND_ERROR);
 
     CommandFailure notAcquired(LockNotAcquiredException e) {
         if (settings.line.has(Options.QUIET) && isBusy(e) && e.isAnswered()) {
@@ -89,12 +78,7 @@ record RequestFailures(CommandSettings settings) {
     }
 
     private CommandFailure withCase(CommandFailure failure, FlomException e) {
-        return isNoServer(e) ? failure.asNoServer(settings.status(ExitCase.NO_SERVER)) : failure;
-    }
-
-    /** Whether the failure means that no server was available, so that a retry may succeed. */
-    static boolean isNoServer(FlomException e) {
-        return NO_SERVER.contains(e.code());
+        return RetryPolicy.isOutage(e) ? failure.asNoServer(settings.status(ExitCase.NO_SERVER)) : failure;
     }
 
     private static CommandFailure lockFailure(ReturnCode code) {

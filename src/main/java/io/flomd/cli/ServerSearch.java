@@ -2,10 +2,11 @@ package io.flomd.cli;
 
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
-import io.flomd.client.ServerUnavailableException;
+import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers when no server is reachable, or when the server fails before it grants the lock. It either starts a local
@@ -17,11 +18,14 @@ final class ServerSearch {
     private final FlomClient client;
     private final CommandSettings settings;
     private final CommandContext context;
+    private final @Nullable ServerContact contact;
     private final long startNanos = System.nanoTime();
     private boolean hasStarted;
     private boolean hasPrinted;
 
-    ServerSearch(FlomClient client, CommandSettings settings, CommandContext context) {
+    /** @param contact null if the action acquires no lock */
+    ServerSearch(FlomClient client, CommandSettings settings, CommandContext context, @Nullable ServerContact contact) {
+        this.contact = contact;
         this.client = client;
         this.settings = settings;
         this.context = context;
@@ -35,7 +39,7 @@ final class ServerSearch {
     void replace(FlomException missing) throws InterruptedException {
         int limit = limitMillis();
         FlomException why = missing;
-        if (mayStartServer() && (!hasStarted || leftOf(limit) > 0)) {
+        if (mayStartServer(missing) && (!hasStarted || leftOf(limit) > 0)) {
             try {
                 startServer(missing, limit);
                 return;
@@ -79,7 +83,10 @@ final class ServerSearch {
             try {
                 client.connect();
                 return;
-            } catch (ServerUnavailableException stillNone) {
+            } catch (FlomException stillNone) {
+                if (!RetryPolicy.classify(stillNone).isWorthWaiting()) {
+                    throw stillNone;
+                }
                 failure = stillNone;
             }
         }
@@ -88,10 +95,15 @@ final class ServerSearch {
 
     /**
      * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because
-     * a new server would not know the lock.
+     * a new server would not know the lock. It is unsafe if a server may exist: one has answered, or the network could
+     * not be asked. A temporary server that has answered is no obstacle, because it may have exited since, and a new
+     * one first checks that it is alone.
      */
-    private boolean mayStartServer() {
-        return settings.daemonLifespanMillis != 0 && settings.action.acquiresLock();
+    private boolean mayStartServer(FlomException why) {
+        return settings.daemonLifespanMillis != 0
+                && contact != null
+                && !contact.hasDiscoveredPermanentServer()
+                && RetryPolicy.classify(why) == RetryPolicy.Failure.NO_SERVER;
     }
 
     private int limitMillis() {
@@ -102,8 +114,7 @@ final class ServerSearch {
         if (!settings.retriesConnection || isOwnServer) {
             return 0;
         }
-        int timeout = settings.resourceTimeoutMillis;
-        return timeout < 0 ? settings.reconnectTimeoutMillis : Math.min(timeout, settings.reconnectTimeoutMillis);
+        return RetryPolicy.searchMillis(settings.reconnectTimeoutMillis, settings.resourceTimeoutMillis);
     }
 
     private void pause(int limitMillis) throws InterruptedException {

@@ -130,7 +130,8 @@ record ServerStarter(CommandSettings settings, CommandContext context) {
                 return;
             }
             if (!alive && server.exitValue() == 0) {
-                // With a short lifespan, the server may exit before this client has connected. Start it again.
+                // The server has exited before this client connected, because its lifespan is short or because it has
+                // found another server, which may be gone by now.
                 server = launch(jar);
             } else if (!alive) {
                 Files.deleteIfExists(file(HTTP));

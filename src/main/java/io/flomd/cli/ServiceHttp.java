@@ -197,17 +197,20 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     }
 
     /** Returns the possible addresses of the service, in the order in which they are tried. */
-    List<ServiceUrl> services() {
+    List<ServiceUrl> services() throws CommandFailure {
         String named = settings.showUrl == null ? context.environment().get(URL_VARIABLE) : settings.showUrl;
         Set<String> urls = new LinkedHashSet<>();
         if (named != null) {
             urls.addAll(List.of(named.split(",(?=https?://)", -1)));
         } else {
-            String port = new ServerStarter(settings, context).httpPort();
+            List<String> hosts = hosts();
+            String port = hosts.stream().anyMatch(ServerStarter::isLocalHost)
+                    ? new ServerStarter(settings, context).httpPort()
+                    : null;
             if (port != null) {
                 urls.add("http://" + LOOPBACK + ":" + port);
             }
-            for (String host : hosts()) {
+            for (String host : hosts) {
                 if (ServerStarter.isLocalHost(host)) {
                     // Try loopback first, because by default the service's HTTP API listens only there.
                     urls.add(atDefaultPort(LOOPBACK));
@@ -218,9 +221,12 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         return urls.stream().map(ServiceUrl::new).toList();
     }
 
-    private List<String> hosts() {
+    private List<String> hosts() throws CommandFailure {
         if (settings.unicastAddress == null) {
-            return List.of(LOOPBACK);
+            return settings.multicastAddress == null || settings.socketName != null
+                    ? List.of(LOOPBACK)
+                    : new DiscoveredHosts(settings, context.output())
+                            .of(settings.multicastAddress, givenToken() != null);
         }
         return settings.unicastServer() instanceof ServerAddress.Cluster cluster
                 ? cluster.nodes().stream().map(ServerAddress.Tcp::host).toList()

@@ -3,6 +3,7 @@ package io.flomd.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ final class ConnectAttempt {
     }
 
     private ConnectAttempt(Set<String> avoided, Set<String> lastResort, long remainingNanos) {
-        this.avoided = Set.copyOf(avoided);
+        this.avoided = new HashSet<>(avoided);
         this.lastResort = lastResort;
         this.remainingNanos = remainingNanos;
     }
@@ -111,6 +112,11 @@ final class ConnectAttempt {
 
     private synchronized boolean isOver() {
         return connection != null || failure != null || abandoned;
+    }
+
+    /** Excludes a server from the rest of this attempt. Only the connecting thread may call this method. */
+    void avoid(String server) {
+        avoided.add(server);
     }
 
     boolean avoids(String server) {

@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.wire.ReturnCode;
+import io.flomd.wire.TableIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,14 +217,40 @@ final class Connector {
                 found = null;
             }
         }
-        Discovery.Found answer = new Discovery(target, scope, settings.discovery(), observer).find(connectAttempt);
-        if (answer == null) {
+        Discovery discovery = new Discovery(target, scope, settings.discovery(), observer);
+        List<Discovery.Answer> answers = discovery.findAll(connectAttempt);
+        if (answers.isEmpty()) {
             throw new ServerUnavailableException("no server answered discovery queries at " + target, null);
         }
-        Reached reached = openTcp(answer.host(), answer.port(), answer.scope(), connectAttempt, 0);
-        remember(answer);
-        // Discovery uses only the first answer, so other servers may exist. Add one to the address count to allow for
-        // failover.
-        return new Reached(reached.transport(), reached.addressCount() + 1);
+        try {
+            return openAnswered(answers, connectAttempt);
+        } catch (ServerUnavailableException unreachable) {
+            // Other nodes of a cluster may have answered too late, so ask once more and wait for them.
+            answers.forEach(answer -> connectAttempt.avoid(answer.server()));
+            List<Discovery.Answer> slower =
+                    answers.get(0).is(TableIdentity.Kind.CLUSTER) ? discovery.findAll(connectAttempt) : List.of();
+            if (slower.isEmpty()) {
+                throw unreachable;
+            }
+            return openAnswered(slower, connectAttempt);
+        }
+    }
+
+    /** Connects to the first reachable one of the discovered servers. */
+    private Reached openAnswered(List<Discovery.Answer> answers, ConnectAttempt connectAttempt) {
+        FlomException first = null;
+        for (int i = 0; i < answers.size(); i++) {
+            Discovery.Found place = answers.get(i).place();
+            int others = Math.max(answers.size() - 1 - i, answers.get(i).is(TableIdentity.Kind.CLUSTER) ? 1 : 0);
+            try {
+                Reached reached = openTcp(place.host(), place.port(), place.scope(), connectAttempt, others);
+                remember(place);
+                // Further servers may exist, so always allow for a failover.
+                return new Reached(reached.transport(), Math.max(2, reached.addressCount() + i));
+            } catch (FlomException e) {
+                first = first == null ? e : first;
+            }
+        }
+        throw Objects.requireNonNull(first);
     }
 }

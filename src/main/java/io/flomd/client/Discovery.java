@@ -1,33 +1,32 @@
 package io.flomd.client;
 
 import io.flomd.wire.FlomMessage;
-import io.flomd.wire.MalformedMessageException;
-import io.flomd.wire.MessageReader;
 import io.flomd.wire.MessageWriter;
 import io.flomd.wire.ReturnCode;
+import io.flomd.wire.TableIdentity;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.MulticastSocket;
 import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.net.SocketTimeoutException;
-import java.net.StandardSocketOptions;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a server by sending a UDP query to a multicast group or to one host.
  *
- * <p>The first valid answer to any query wins; all others are ignored.
+ * <p>After the first answer, it listens briefly for others. They must all stand for the same lock table (ADR-26).
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
 public final class Discovery {
-    private static final int MAX_ANSWER_BYTES = 1024;
+    /** For how long further answers are collected after the first one. */
+    private static final long WINDOW_NANOS = 20_000_000;
+
+    /** The number of answers to one query after which the rest is ignored. */
+    static final int MAX_ANSWERS = 256;
 
     private final ServerAddress.Multicast target;
     private final @Nullable NetworkInterface networkInterface;
@@ -37,7 +36,7 @@ public final class Discovery {
     /**
      * Creates a search.
      *
-     * @param networkInterface the interface on which queries are sent, or null to let the operating system choose
+     * @param networkInterface the interface on which queries are sent, or null for all suitable ones
      */
     public Discovery(
             ServerAddress.Multicast target,
@@ -59,109 +58,124 @@ public final class Discovery {
     public record Found(String host, int port, @Nullable NetworkInterface scope) {}
 
     /**
-     * Searches for a server.
+     * The answer of one server.
      *
-     * @return null if no server answered within {@code attempts × timeout}
-     * @throws FlomException if the target cannot be resolved, or a query cannot be sent
+     * @param table null if the server sends no identity
+     * @param text the datagram
+     * @param arrivedNanos when it was received, in {@link System#nanoTime()}
      */
-    public @Nullable Found find() {
-        return find(new ConnectAttempt());
+    public record Answer(Found place, @Nullable TableIdentity table, String text, long arrivedNanos) {
+        /** Returns the address as {@code host:port}. */
+        public String server() {
+            return TcpTransport.text(place.host(), place.port());
+        }
+
+        /** Whether the server has declared this kind. */
+        public boolean is(TableIdentity.Kind kind) {
+            return table != null && table.kind() == kind;
+        }
     }
 
     /**
-     * Like {@link #find()}, but ignores servers that {@code connectAttempt} must avoid, and stops if the attempt is
+     * Searches for a server.
+     *
+     * @return null if no server answered within {@code attempts × timeout}
+     * @throws FlomException if the target cannot be resolved, a query cannot be sent, or different lock tables answer
+     */
+    public @Nullable Found find() {
+        List<Answer> all = findAll();
+        return all.isEmpty() ? null : all.get(0).place();
+    }
+
+    /** Like {@link #find()}, but returns every server that answered, the fastest first. */
+    public List<Answer> findAll() {
+        return findAll(new ConnectAttempt());
+    }
+
+    /**
+     * Like {@link #findAll()}, but omits servers that {@code connectAttempt} must avoid, and stops if the attempt is
      * abandoned.
      */
-    @Nullable
-    Found find(ConnectAttempt connectAttempt) {
-        InetSocketAddress group = HostResolver.resolve(target.host(), target.port(), networkInterface)[0];
+    List<Answer> findAll(ConnectAttempt connectAttempt) {
+        InetSocketAddress group = group();
         observer.onDiscoveryStart(group);
         byte[] query = MessageWriter.encode(new FlomMessage.DiscoverRequest());
-        String queryText = new String(query, StandardCharsets.UTF_8);
-        try (MulticastSocket socket = open()) {
+        try (QuerySocket socket = new QuerySocket(group, networkInterface, settings.ttl(), observer)) {
             connectAttempt.closeOnAbandon(socket);
-            for (int attempt = 0; attempt < settings.attempts(); attempt++) {
-                observer.onDiscoveryQuery(attempt, group, queryText);
-                send(socket, query, group);
+            List<Answer> usable = List.of();
+            for (int attempt = 0; attempt < settings.attempts() && usable.isEmpty(); attempt++) {
+                observer.onDiscoveryQuery(attempt, group, new String(query, StandardCharsets.UTF_8));
+                socket.send(query);
                 observer.onDiscoveryWait(attempt);
-                Answer answer = awaitAnswer(socket, settings.timeout(), connectAttempt);
-                observer.onDiscoveryEnd(attempt, group, answer == null ? null : answer.text());
-                if (answer != null) {
-                    return answer.place();
-                }
+                usable = collect(socket, connectAttempt);
+                observer.onDiscoveryEnd(
+                        attempt, group, usable.isEmpty() ? null : usable.get(0).text());
             }
-            return null;
+            return usable;
         } catch (IOException e) {
-            throw new FlomException(
-                    ReturnCode.SOCKET_ERROR, "discovery failed at " + target + ": " + e.getMessage(), e);
+            throw failure(e);
         }
     }
 
-    /** Opens a socket on an unshared port. On a shared port, answers could be delivered to another process. */
-    static MulticastSocket unsharedSocket() throws IOException {
-        MulticastSocket socket = new MulticastSocket(null);
-        socket.setReuseAddress(false);
-        socket.bind(new InetSocketAddress(0));
-        return socket;
-    }
-
-    private MulticastSocket open() throws IOException {
-        MulticastSocket socket = unsharedSocket();
-        try {
-            socket.setOption(StandardSocketOptions.IP_MULTICAST_TTL, settings.ttl());
-            if (networkInterface != null) {
-                socket.setNetworkInterface(networkInterface);
+    /** Sends one query on behalf of a server, and returns all answers that arrive within the timeout. */
+    public List<Answer> survey(TableIdentity own) {
+        try (QuerySocket socket = new QuerySocket(group(), networkInterface, settings.ttl(), observer)) {
+            socket.send(MessageWriter.encode(new FlomMessage.DiscoverRequest(own)));
+            long deadlineNanos = System.nanoTime() + Times.nanos(settings.timeout());
+            List<Answer> all = new ArrayList<>();
+            for (Answer next = socket.receive(deadlineNanos);
+                    next != null && all.size() < MAX_ANSWERS;
+                    next = socket.receive(deadlineNanos)) {
+                all.add(next);
             }
+            return all;
         } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
-        return socket;
-    }
-
-    private void send(MulticastSocket socket, byte[] query, InetSocketAddress group) {
-        try {
-            socket.send(new DatagramPacket(query, query.length, group));
-        } catch (IOException e) {
-            throw new FlomException(
-                    ReturnCode.SENDTO_ERROR,
-                    "discovery query to " + TcpTransport.text(group) + " cannot be sent: " + e.getMessage(),
-                    e);
+            throw failure(e);
         }
     }
 
-    private record Answer(Found place, String text) {}
+    private InetSocketAddress group() {
+        return HostResolver.resolve(target.host(), target.port(), networkInterface)[0];
+    }
 
-    private @Nullable Answer awaitAnswer(MulticastSocket socket, Duration timeout, ConnectAttempt connectAttempt) {
-        long deadlineNanos = System.nanoTime() + Times.nanos(timeout);
-        DatagramPacket packet = new DatagramPacket(new byte[MAX_ANSWER_BYTES], MAX_ANSWER_BYTES);
-        try {
-            while (true) {
-                long leftMillis = Times.millis(Duration.ofNanos(deadlineNanos - System.nanoTime()));
-                if (leftMillis <= 0) {
-                    return null;
-                }
-                socket.setSoTimeout((int) Math.min(Integer.MAX_VALUE, leftMillis));
-                packet.setLength(MAX_ANSWER_BYTES);
-                socket.receive(packet);
-                FlomMessage.DiscoverAnswer message = parse(packet);
-                if (message != null) {
-                    Found place = locate(message, packet.getAddress());
-                    if (!isAvoided(place, connectAttempt)) {
-                        return new Answer(
-                                place, new String(packet.getData(), 0, packet.getLength(), StandardCharsets.UTF_8));
-                    }
-                }
-                observer.onDiscoveryIgnored((InetSocketAddress) packet.getSocketAddress());
+    private FlomException failure(IOException cause) {
+        return new FlomException(
+                ReturnCode.SOCKET_ERROR, "discovery failed at " + target + ": " + cause.getMessage(), cause);
+    }
+
+    /** Receives the answers to one query, and returns those of the servers that may be tried. */
+    private List<Answer> collect(QuerySocket socket, ConnectAttempt connectAttempt) {
+        List<Answer> all = new ArrayList<>();
+        Map<String, Answer> usable = new LinkedHashMap<>();
+        long deadlineNanos = System.nanoTime() + Times.nanos(settings.timeout());
+        for (Answer next = socket.receive(deadlineNanos);
+                next != null && all.size() < MAX_ANSWERS;
+                next = socket.receive(deadlineNanos)) {
+            observer.onDiscovered(next.server(), next.is(TableIdentity.Kind.TEMPORARY));
+            for (Answer earlier : all) {
+                requireSameTable(earlier, next);
             }
-        } catch (SocketTimeoutException noAnswer) {
-            return null;
-        } catch (IOException e) {
-            throw new FlomException(
-                    ReturnCode.RECVFROM_ERROR,
-                    "cannot receive a discovery response from " + target + ": " + e.getMessage(),
-                    e);
+            all.add(next);
+            if (!isAvoided(next.place(), connectAttempt)) {
+                deadlineNanos = usable.isEmpty() ? next.arrivedNanos() + WINDOW_NANOS : deadlineNanos;
+                usable.putIfAbsent(next.server(), next);
+            }
         }
+        return List.copyOf(usable.values());
+    }
+
+    private void requireSameTable(Answer one, Answer other) {
+        if (!TableIdentity.differ(one.table(), other.table())) {
+            return;
+        }
+        String problem = "two servers with different lock tables answer at " + target + ": " + one.server() + " and "
+                + other.server();
+        if (one.is(TableIdentity.Kind.TEMPORARY) || other.is(TableIdentity.Kind.TEMPORARY)) {
+            throw new ServerUnavailableException(problem + "; a temporary one exits when its jobs have finished", null);
+        }
+        throw new FlomException(
+                ReturnCode.INVALID_OPTION,
+                problem + "; stop one of them, give each its own multicast group, or specify the server's address");
     }
 
     /**
@@ -180,35 +194,5 @@ public final class Discovery {
             // The connection attempt that follows will report that the name cannot be resolved.
             return false;
         }
-    }
-
-    private static FlomMessage.@Nullable DiscoverAnswer parse(DatagramPacket packet) {
-        try {
-            FlomMessage message = MessageReader.readDatagram(packet.getData(), 0, packet.getLength(), MAX_ANSWER_BYTES);
-            return message instanceof FlomMessage.DiscoverAnswer answer && answer.port() > 0 && answer.port() <= 0xFFFF
-                    ? answer
-                    : null;
-        } catch (MalformedMessageException e) {
-            return null;
-        }
-    }
-
-    /**
-     * Returns the interface on which the answer arrived. A link-local sender is reachable only through that interface.
-     */
-    private static @Nullable NetworkInterface scopeOf(Inet6Address sender, @Nullable NetworkInterface otherwise) {
-        try {
-            int index = sender.getScopeId();
-            NetworkInterface heardOn = index == 0 ? null : NetworkInterface.getByIndex(index);
-            return heardOn == null ? otherwise : heardOn;
-        } catch (SocketException e) {
-            return otherwise;
-        }
-    }
-
-    private Found locate(FlomMessage.DiscoverAnswer message, InetAddress sender) {
-        NetworkInterface scope = sender instanceof Inet6Address v6 ? scopeOf(v6, networkInterface) : networkInterface;
-        String host = message.address().isEmpty() ? sender.getHostAddress() : message.address();
-        return new Found(host, message.port(), scope);
     }
 }

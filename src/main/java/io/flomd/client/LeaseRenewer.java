@@ -20,14 +20,6 @@ final class LeaseRenewer {
     /** Renewal intervals vary randomly by up to this fraction, so that many clients do not renew at the same time. */
     private static final double JITTER = 0.1;
 
-    /**
-     * Return codes that mean that the server refuses the lease permanently. After such a refusal, waiting requests fail
-     * immediately.
-     */
-    private static final Set<ReturnCode> REFUSALS =
-            Set.of(ReturnCode.PROTOCOL_LEVEL_MISMATCH, ReturnCode.CONTAINER_FULL, ReturnCode.INVALID_OPTION);
-
-    private static final Duration MAX_PAUSE = Duration.ofMillis(250);
     /** How often the renewer checks whether this host has slept. */
     private static final long CHECK_NANOS = Times.nanos(Duration.ofSeconds(1));
 
@@ -44,7 +36,7 @@ final class LeaseRenewer {
     /** Why the last round of connection attempts failed, or null if no outage is known. */
     private volatile @Nullable FlomException outage;
 
-    private long pauseNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+    private long pauseNanos = Times.nanos(RetryPolicy.FIRST_PAUSE);
     private final long nodeNanos;
     /** Whether a server has confirmed the final message, which revokes the lease or detaches it from the client. */
     private volatile boolean finished;
@@ -139,10 +131,6 @@ final class LeaseRenewer {
         return !lease.isOver() && !finished && (manager.detachMillis() > 0 || lease.hasUnconfirmedReleases());
     }
 
-    private static boolean isRefusal(FlomException why) {
-        return why instanceof ProtocolMismatchException || REFUSALS.contains(why.code());
-    }
-
     /** Connects to a server that accepts the lease; returns null if none does now. */
     private @Nullable Connection reach() {
         Connection connection;
@@ -157,7 +145,7 @@ final class LeaseRenewer {
         } catch (FlomException why) {
             connection.close();
             avoided.add(connection.server());
-            if (failure == null || !isRefusal(why)) {
+            if (failure == null || RetryPolicy.classify(why) != RetryPolicy.Failure.REFUSED) {
                 failure = why;
             }
             if (avoided.size() >= connection.addressCount()) {
@@ -169,7 +157,7 @@ final class LeaseRenewer {
         avoided.clear();
         failure = null;
         outage = null;
-        pauseNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+        pauseNanos = Times.nanos(RetryPolicy.FIRST_PAUSE);
         return connection;
     }
 
@@ -183,12 +171,12 @@ final class LeaseRenewer {
         failure = null;
         outage = why;
         changes.announce();
-        lease.onNoServer(why, others && !isRefusal(why) ? settings.answerTimeout() : Duration.ZERO);
+        lease.onNoServer(why, RetryPolicy.waitsForElection(why, others) ? settings.answerTimeout() : Duration.ZERO);
         if (!lease.isOpen() && lease.closeIfUnused()) {
             return;
         }
         changes.awaitUninterruptibly(() -> !isNeeded() && !hasFinalMessage(), System.nanoTime() + pauseNanos);
-        pauseNanos = Math.min(2 * pauseNanos, Times.nanos(MAX_PAUSE));
+        pauseNanos = RetryPolicy.nextPauseNanos(pauseNanos, RetryPolicy.MAX_LEASE_PAUSE);
     }
 
     /** Revokes abandoned leases, and opens or renews the current one. Throws if the server refuses. */
@@ -238,11 +226,11 @@ final class LeaseRenewer {
         long lastRenewalNanos = System.nanoTime();
         long nextRenewalNanos = lastRenewalNanos + intervalNanos();
         // Deferred tasks are retries of requests, so they run with an exponential backoff.
-        long backoffNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+        long backoffNanos = Times.nanos(RetryPolicy.FIRST_PAUSE);
         while (true) {
             boolean hasDeferred = lease.hasDeferred();
             if (!hasDeferred) {
-                backoffNanos = Times.nanos(RequestFailover.FIRST_PAUSE);
+                backoffNanos = Times.nanos(RetryPolicy.FIRST_PAUSE);
             }
             long checkNanos = System.nanoTime() + (hasDeferred ? backoffNanos : Math.min(CHECK_NANOS, nodeNanos));
             awaitEvent(connection, hasDeferred, ClientLease.earlier(nextRenewalNanos, checkNanos));
@@ -256,7 +244,7 @@ final class LeaseRenewer {
             }
             if (hasDeferred && now - checkNanos >= 0) {
                 lease.runDeferred();
-                backoffNanos = Math.min(2 * backoffNanos, Times.nanos(RequestFailover.MAX_PAUSE));
+                backoffNanos = RetryPolicy.nextPauseNanos(backoffNanos, RetryPolicy.MAX_PAUSE);
             }
             if (isRenewalDue || needsEarlyRenewal(now, lastRenewalNanos)) {
                 if (!renewAll(connection)) {

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retry policy of one request: which servers to skip, how long to wait for each server's first answer, and when to
- * give up.
+ * Applies the {@link RetryPolicy} to one request: which servers to skip, how long to wait for each server's first
+ * answer, and when to give up.
  *
  * <p>Servers are tried in rounds. A server that fails is skipped for the rest of the round, and the timeouts and pauses
  * double with each round. The class does no I/O and takes all times, in {@link System#nanoTime()}, as arguments. Not
@@ -20,11 +20,6 @@ final class RequestFailover {
      * Each server gets at least this long for its first answer, unless {@link ClientSettings#answerTimeout} is shorter.
      */
     static final Duration FIRST_ANSWER_FLOOR = Duration.ofMillis(250);
-
-    /** The pause after the first round in which no server accepted the request. It doubles up to {@link #MAX_PAUSE}. */
-    static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-
-    static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
     /**
      * The reconnect timeout restarts only after the request has been queued this long. Otherwise a server in a crash
@@ -67,7 +62,7 @@ final class RequestFailover {
     private boolean mayBeGranted;
 
     private int rounds;
-    private long pauseNanos = Times.nanos(FIRST_PAUSE);
+    private long pauseNanos = Times.nanos(RetryPolicy.FIRST_PAUSE);
 
     RequestFailover(LockRequest request, ClientSettings settings, Call call) {
         this.request = request;
@@ -153,7 +148,7 @@ final class RequestFailover {
      */
     void onRejected(String server, int addressCount, FlomException why, long nowNanos) {
         skipped.add(server);
-        boolean mayBeReady = addressCount > 1 && !(why instanceof ProtocolMismatchException);
+        boolean mayBeReady = RetryPolicy.waitsForElection(why, addressCount > 1);
         note(why, mayBeReady ? answerDeadlineNanos(nowNanos) : null);
     }
 
@@ -281,7 +276,7 @@ final class RequestFailover {
 
     long nextPauseNanos() {
         long pause = pauseNanos;
-        pauseNanos = Math.min(2 * pause, Times.nanos(MAX_PAUSE));
+        pauseNanos = RetryPolicy.nextPauseNanos(pause, RetryPolicy.MAX_PAUSE);
         return pause;
     }
 

@@ -26,6 +26,7 @@ import io.flomd.server.Drain;
 import io.flomd.table.LockTable;
 import io.flomd.text.EscapedText;
 import io.flomd.tls.PeerNames;
+import io.flomd.wire.TableIdentity;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -205,6 +207,18 @@ final class ClusterNode implements AutoCloseable {
 
     ReplicatedEngine engine() {
         return engine;
+    }
+
+    /** Returns the identity of the cluster's lock table, or null while this node is no member. */
+    @Nullable
+    TableIdentity table() {
+        UUID id = control.disk().cluster();
+        List<LogStatus.Member> members = control.status().members();
+        if (id == null || members.stream().noneMatch(member -> member.name().equals(name))) {
+            return null;
+        }
+        return new TableIdentity(
+                id.toString(), members.size() == 1 ? TableIdentity.Kind.SINGLE : TableIdentity.Kind.CLUSTER);
     }
 
     ClusterPart part() {

@@ -17,6 +17,7 @@ import io.flomd.leaseapi.LeaseSettings;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.observability.Meters;
 import io.flomd.observability.RequestTraces;
+import io.flomd.observability.ServiceStatus;
 import io.flomd.observability.TableScanGauges;
 import io.flomd.observability.TimelineMeters;
 import io.flomd.resource.ResourceName;
@@ -47,6 +48,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -323,6 +325,9 @@ class HttpConfiguration {
                 why -> drain.begin("POST /api/v1/drain: " + why),
                 () -> decoder != null || tokens.has(Role.OPERATOR)
                         ? null
-                        : "changes are disabled because the server has no operator token (flom.admin.token-directory, flom.admin.operator-token-file)");
+                        : "changes are disabled because the server has no operator token (flom.admin.token-directory, flom.admin.operator-token-file)",
+                () -> Optional.ofNullable(health.status().discovery())
+                        .map(ServiceStatus.Discovery::otherTables)
+                        .orElse(List.of()));
     }
 }

@@ -31,8 +31,6 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
     private static final Pattern SERVICE_LINK =
             Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
 
-    private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://.*");
-
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
@@ -95,7 +93,7 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
             String value = String.valueOf(variables.getProperty(variable));
             if (sectionPrefix != null
                     && FlomKey.ALL.stream().noneMatch(key -> isVariable(variable, key))
-                    && !isServiceLink(variable, value)) {
+                    && !SERVICE_LINK.matcher(variable).matches()) {
                 String suffix = variable.substring(sectionPrefix.length());
                 ConfigurationPropertyName intended = ConfigurationPropertyName.adapt(
                         sectionPrefix.replace('_', '.') + suffix.toLowerCase(Locale.ROOT), '.');
@@ -121,11 +119,6 @@ final class IneffectiveSettingsCheck implements ApplicationContextInitializer<Co
         // Spring accepts a trailing underscore after a list index only in the second spelling.
         return upper.matches(upperCase(key.name()) + (key.isList() ? "(_[0-9]+)?" : ""))
                 || upper.matches(withoutDashes.toUpperCase(Locale.ROOT) + (key.isList() ? "(_[0-9]+_?)?" : ""));
-    }
-
-    private static boolean isServiceLink(String variable, String value) {
-        return SERVICE_LINK.matcher(variable).matches()
-                || (variable.endsWith("_PORT") && SERVICE_URL.matcher(value).matches());
     }
 
     private static StartException refusal(String key, Object value, ConfigurationPropertyName name, String origin) {

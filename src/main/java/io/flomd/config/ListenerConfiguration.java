@@ -9,6 +9,7 @@ import io.flomd.access.IpNetwork;
 import io.flomd.client.MachineId;
 import io.flomd.discovery.DiscoveryMeters;
 import io.flomd.discovery.DiscoveryResponder;
+import io.flomd.discovery.TableClaim;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.engine.LockEngine;
@@ -21,6 +22,7 @@ import io.flomd.server.Drain;
 import io.flomd.server.FlomServer;
 import io.flomd.server.IdleShutdown;
 import io.flomd.server.ServerSettings;
+import io.flomd.wire.TableIdentity;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -188,6 +190,7 @@ class ListenerConfiguration {
             FlomServer server,
             @Nullable ClusterNode cluster,
             AccessControl access,
+            ObjectProvider<Drain> drain,
             Meters meters,
             FatalErrorHandler fatalErrors) {
         if (!discovery.enabled() || daemon.multicastAddress().isEmpty()) {
@@ -204,12 +207,28 @@ class ListenerConfiguration {
                 discovery.maxRepliesPerSecond(),
                 discovery.maxRepliesPerSourcePerSecond(),
                 DiscoveryResponder.Settings.DEFAULT_INTERFACE_POLL);
-        return new DiscoveryResponder(
+        // If flom has given its server a fixed address or a socket, clients do not depend on the group to find it.
+        boolean isTemporary = ProcessSettings.isStartedByFlom()
+                && daemon.unicastPort() == 0
+                && daemon.socketName().isEmpty();
+        TableIdentity inMemory = new TableIdentity(
+                UUID.randomUUID().toString(), isTemporary ? TableIdentity.Kind.TEMPORARY : TableIdentity.Kind.SINGLE);
+        DiscoveryResponder responder = new DiscoveryResponder(
                 settings,
                 () -> discoverableAddress(server, cluster),
+                new TableClaim(
+                        () -> cluster == null ? inMemory : cluster.table(),
+                        server::address,
+                        // The drain is looked up lazily, because Spring would otherwise stop the responder before the
+                        // drain.
+                        why -> drain.getObject().begin(why)),
                 source -> access.allows(new AccessRequest(AccessSubject.at(source), AccessAction.DISCOVER, null, null)),
                 new DiscoveryMeters(meters),
                 cause -> fatalErrors.onFatalError("discovery", cause));
+        meters.gauge(
+                LockMeters.DISCOVERY_OTHER_TABLES,
+                () -> responder.status().otherTables().size());
+        return responder;
     }
 
     /**
@@ -225,6 +244,9 @@ class ListenerConfiguration {
                 server.start();
                 if (discovery != null) {
                     discovery.start();
+                    if (discovery.isRedundant()) {
+                        ProcessSettings.abandonStart();
+                    }
                 }
             }
         };
@@ -232,11 +254,12 @@ class ListenerConfiguration {
 
     /**
      * Returns the address to announce in discovery replies, or null if this server should not reply. A node that is
-     * draining or not ready lets the other nodes reply. A standalone server replies even while it drains, because a
-     * client that finds no server might start a second one, or run its job while another client holds the lock.
+     * draining or not ready lets the other nodes reply. A single server replies even while it drains, because a client
+     * that finds no server might start a second one, or run its job while another client holds the lock.
      */
     private static @Nullable InetSocketAddress discoverableAddress(FlomServer server, @Nullable ClusterNode cluster) {
-        if (cluster == null) {
+        TableIdentity table = cluster == null ? null : cluster.table();
+        if (cluster == null || (table != null && table.kind() == TableIdentity.Kind.SINGLE)) {
             return server.address();
         }
         return cluster.engine().status().isReady() ? server.accepting() : null;

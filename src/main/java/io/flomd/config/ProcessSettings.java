@@ -1,6 +1,9 @@
 package io.flomd.config;
 
 import io.flomd.signal.ProcessSignals;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -57,5 +60,15 @@ public final class ProcessSettings {
      */
     public static boolean isStartedByFlom() {
         return System.getProperty("portfile") != null;
+    }
+
+    /**
+     * Ends a server that {@code flom} has started but does not need. It has had no clients, so nothing has to be
+     * closed.
+     */
+    static void abandonStart() throws IOException {
+        // Other commands would wait for the HTTP port in this file.
+        Files.deleteIfExists(Path.of(System.getProperty("portfile")));
+        Runtime.getRuntime().halt(0);
     }
 }

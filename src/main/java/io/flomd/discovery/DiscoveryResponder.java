@@ -1,10 +1,13 @@
 package io.flomd.discovery;
 
+import io.flomd.client.ServerAddress;
 import io.flomd.observability.ServiceStatus;
 import io.flomd.wire.FlomMessage.DiscoverAnswer;
 import io.flomd.wire.MessageWriter;
+import io.flomd.wire.TableIdentity;
 import io.netty.channel.epoll.Epoll;
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Ticker;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -13,7 +16,8 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,8 +31,8 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Answers clients that look for a lock server through a multicast group.
  *
- * <p>The responder has its own thread, so that queries do not delay lock clients. It runs only while the lock listener
- * is running.
+ * <p>The responder has its own thread, so that queries do not delay lock clients. A second thread follows the host's
+ * interfaces and watches the group for other lock tables. It runs only while the lock listener is running.
  */
 public final class DiscoveryResponder implements SmartLifecycle {
     /**
@@ -38,18 +42,21 @@ public final class DiscoveryResponder implements SmartLifecycle {
     public static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 640;
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryResponder.class);
-    private static final HostInterfaces NOTHING_SEEN = new HostInterfaces(List.of(), Set.of(), Set.of(), List.of());
+    private static final HostInterfaces NOTHING_SEEN = new HostInterfaces(List.of(), Set.of(), List.of());
 
     private final Settings settings;
     private final Supplier<@Nullable InetSocketAddress> lockListener;
+    private final TableClaim claim;
     private final Predicate<InetAddress> mayAsk;
     private final DiscoveryListener listener;
     private final Consumer<Throwable> onFatalError;
 
     private @Nullable DiscoverySocket socket;
-    private @Nullable Future<?> polling;
+    private @Nullable GroupMembership membership;
+    private @Nullable ScheduledExecutorService checks;
     private volatile HostInterfaces host = NOTHING_SEEN;
-    private volatile ServiceStatus.Discovery status;
+    private volatile int port;
+    private volatile List<String> joined = List.of();
 
     /**
      * @param lockListener returns the address of the lock listener, or null while clients should not find it
@@ -59,6 +66,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
     public DiscoveryResponder(
             Settings settings,
             Supplier<@Nullable InetSocketAddress> lockListener,
+            TableClaim claim,
             Predicate<InetAddress> mayAsk,
             DiscoveryListener listener,
             Consumer<Throwable> onFatalError) {
@@ -67,7 +75,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
         this.mayAsk = mayAsk;
         this.listener = listener;
         this.onFatalError = onFatalError;
-        this.status = stopped();
+        this.claim = claim;
     }
 
     @Override
@@ -75,49 +83,34 @@ public final class DiscoveryResponder implements SmartLifecycle {
         return PHASE;
     }
 
-    /** @throws DiscoveryException if the port is unavailable, or no interface can join the group */
+    /**
+     * Starts to answer. If no interface can join the group yet, the responder waits for one.
+     *
+     * @throws DiscoveryException if the group is invalid or the port is unavailable
+     */
     @Override
     public synchronized void start() {
         if (socket != null) {
             return;
         }
-        InetAddress group = groupAddress();
-        QueryHandler handler = new QueryHandler(
-                settings,
-                lockListener,
-                address -> host.isOwn(address),
-                mayAsk,
-                listener,
-                onFatalError,
-                Ticker.systemTicker());
-        DiscoverySocket opened = DiscoverySocket.open(
-                Epoll.isAvailable(),
-                group instanceof Inet6Address,
-                settings.port(),
-                // Make the buffer one byte larger than the limit, so that datagrams that are too long can be detected.
-                settings.maxDatagramBytes() + 1,
-                handler);
-        try {
-            int port = opened.channel().localAddress().getPort();
-            GroupMembership membership = new GroupMembership(opened.channel(), new InetSocketAddress(group, port));
-            // Join the multicast group on the event loop, because Netty completes the join synchronously there.
-            opened.channel()
-                    .eventLoop()
-                    .submit(() -> updateInterfaces(group, membership, port))
-                    .syncUninterruptibly();
-            requireJoined(membership);
-            long pollMillis = settings.interfacePoll().toMillis();
-            polling = opened.channel()
-                    .eventLoop()
-                    .scheduleWithFixedDelay(
-                            () -> poll(group, membership, port), pollMillis, pollMillis, TimeUnit.MILLISECONDS);
-        } catch (RuntimeException e) {
-            opened.close();
-            status = stopped();
-            throw e;
-        }
-        socket = opened;
-        log.info("discovery is listening on UDP port {}, multicast group {}", status.port(), settings.group());
+        followInterfaces();
+        GroupWatch watch =
+                new GroupWatch(new ServerAddress.Multicast(settings.group(), port), settings.networkInterface(), claim);
+        watch.elect();
+        ScheduledExecutorService thread =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-discovery-watch", true));
+        checks = thread;
+        repeat(thread, settings.interfacePoll(), this::followWhileRunning);
+        repeat(thread, watch.interval(), watch::survey);
+        log.info("discovery is listening on UDP port {}, multicast group {}", port, settings.group());
+    }
+
+    /**
+     * Whether this is a temporary server that has found another server during its start, and will therefore never be
+     * found.
+     */
+    public boolean isRedundant() {
+        return !claim.isServing() && !claim.isUndecided();
     }
 
     private InetAddress groupAddress() {
@@ -130,47 +123,94 @@ public final class DiscoveryResponder implements SmartLifecycle {
         return address;
     }
 
-    /**
-     * Updates the interfaces and logs any failure, because an uncaught exception would silently cancel the periodic
-     * task.
-     */
-    private void poll(InetAddress group, GroupMembership membership, int port) {
-        try {
-            updateInterfaces(group, membership, port);
-        } catch (RuntimeException e) {
-            log.error("the interfaces of this host could not be checked", e);
-        } catch (Error e) {
-            onFatalError.accept(e);
+    /** Repeats a check and logs its failures, because an uncaught exception would silently cancel it. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the checks end with their thread
+    private void repeat(ScheduledExecutorService thread, Duration interval, Runnable check) {
+        thread.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        check.run();
+                    } catch (RuntimeException e) {
+                        log.error("the multicast group could not be checked", e);
+                    } catch (Error e) {
+                        onFatalError.accept(e);
+                    }
+                },
+                0,
+                interval.toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized void followWhileRunning() {
+        if (socket != null) {
+            followInterfaces();
         }
     }
 
-    /** Must run on the event loop. */
-    private void updateInterfaces(InetAddress group, GroupMembership membership, int port) {
+    /**
+     * Replaces the socket if the interfaces have changed. The old socket answers until the new one has joined the
+     * group.
+     */
+    private void followInterfaces() {
+        InetAddress group = groupAddress();
         String only = settings.networkInterface();
         try {
             host = HostInterfaces.scan(group instanceof Inet6Address, only.isEmpty() ? null : only);
         } catch (SocketException e) {
             log.warn("cannot list the interfaces of this host: {}", DiscoverySocket.textOf(e));
+        }
+        if (membership != null && membership.isCurrent(host.joinable())) {
             return;
         }
-        membership.follow(host.joinable(), host.existing());
-        List<String> joined = membership.joinedNames();
-        status = new ServiceStatus.Discovery(settings.group(), port, joined, !joined.isEmpty());
+        DiscoverySocket opened = DiscoverySocket.open(
+                Epoll.isAvailable(),
+                group instanceof Inet6Address,
+                port == 0 ? settings.port() : port,
+                // Make the buffer one byte larger than the limit, so that datagrams that are too long can be detected.
+                settings.maxDatagramBytes() + 1,
+                new QueryHandler(
+                        settings,
+                        lockListener,
+                        claim,
+                        address -> host.isOwn(address),
+                        mayAsk,
+                        listener,
+                        onFatalError,
+                        Ticker.systemTicker()));
+        GroupMembership next = GroupMembership.join(opened.channel(), group, host.joinable());
+        if (socket != null) {
+            socket.close();
+        }
+        logChanges(next);
+        socket = opened;
+        membership = next;
+        port = opened.channel().localAddress().getPort();
+        joined = next.joinedNames();
     }
 
-    private void requireJoined(GroupMembership membership) {
-        if (status.joined()) {
-            return;
+    private void logChanges(GroupMembership next) {
+        List<String> now = next.joinedNames();
+        List<String> known = membership == null ? List.of() : membership.refusals();
+        joined.stream()
+                .filter(name -> !now.contains(name))
+                .forEach(name -> log.info("left multicast group {} on {}", settings.group(), name));
+        now.stream()
+                .filter(name -> !joined.contains(name))
+                .forEach(name -> log.info("joined multicast group {} on {}", settings.group(), name));
+        next.refusals().stream()
+                .filter(why -> !known.contains(why))
+                .forEach(why -> log.warn("cannot join multicast group {} on {}", settings.group(), why));
+        if (now.isEmpty()) {
+            String only = settings.networkInterface();
+            String subject = only.isEmpty()
+                    ? "flom.daemon.multicast-address = " + settings.group() + ": cannot be joined on any interface"
+                    : "flom.network.network-interface = " + only + ": " + settings.group() + " cannot be joined on it";
+            log.warn(
+                    "{}. The server is not ready until the interface is up and has an address of the group's family; interfaces that are up: {}{}",
+                    subject,
+                    host.names(),
+                    hint());
         }
-        String only = settings.networkInterface();
-        String refusal = membership.lastRefusal;
-        String subject = only.isEmpty()
-                ? "flom.daemon.multicast-address = " + settings.group() + ": cannot be joined on any interface"
-                : "flom.network.network-interface = " + only + ": " + settings.group() + " cannot be joined on it";
-        String reason = refusal == null ? "" : " (" + refusal + ")";
-        throw new DiscoveryException(subject + reason
-                + ". The interface must be up and have an address of the group's family; interfaces that are up: "
-                + host.names() + hint());
     }
 
     private String hint() {
@@ -189,12 +229,14 @@ public final class DiscoveryResponder implements SmartLifecycle {
     public synchronized void stop() {
         DiscoverySocket open = socket;
         if (open != null) {
-            if (polling != null) {
-                polling.cancel(false);
+            if (checks != null) {
+                checks.shutdown();
             }
             open.close();
             socket = null;
-            status = stopped();
+            membership = null;
+            port = 0;
+            joined = List.of();
         }
     }
 
@@ -204,11 +246,8 @@ public final class DiscoveryResponder implements SmartLifecycle {
     }
 
     public ServiceStatus.Discovery status() {
-        return status;
-    }
-
-    private ServiceStatus.Discovery stopped() {
-        return new ServiceStatus.Discovery(settings.group(), 0, List.of(), false);
+        List<String> names = joined;
+        return new ServiceStatus.Discovery(settings.group(), port, names, !names.isEmpty(), claim.otherTables());
     }
 
     /**
@@ -243,8 +282,8 @@ public final class DiscoveryResponder implements SmartLifecycle {
         public static final Duration DEFAULT_INTERFACE_POLL = Duration.ofSeconds(5);
 
         /** Encodes the answer to a client, with the address of the lock listener. */
-        byte[] answer(InetSocketAddress accepting) {
-            return MessageWriter.encode(new DiscoverAnswer(hostFor(accepting), accepting.getPort()));
+        byte[] answer(InetSocketAddress accepting, @Nullable TableIdentity table) {
+            return MessageWriter.encode(new DiscoverAnswer(hostFor(accepting), accepting.getPort(), table));
         }
 
         /**

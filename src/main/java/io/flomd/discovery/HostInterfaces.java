@@ -15,15 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Snapshot of this host's interfaces.
  *
  * @param joinable interfaces that can join a group of the address family, by index
- * @param existing indexes of all interfaces, up or down
  * @param names names of the interfaces that are up, for messages
  */
-record HostInterfaces(
-        List<NetworkInterface> joinable, Set<Integer> existing, Set<InetAddress> addresses, List<String> names) {
+record HostInterfaces(List<NetworkInterface> joinable, Set<InetAddress> addresses, List<String> names) {
     /** @param only name of the only interface that may join; null for all */
     static HostInterfaces scan(boolean ipv6, @Nullable String only) throws SocketException {
         List<NetworkInterface> joinable = new ArrayList<>();
-        Set<Integer> existing = new HashSet<>();
+
         Set<InetAddress> addresses = new HashSet<>();
         List<String> names = new ArrayList<>();
         // Linux allows a socket to join a group on only 20 interfaces. Sort by index, so that loopback and physical
@@ -32,7 +30,7 @@ record HostInterfaces(
                 .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
                 .toList();
         for (NetworkInterface candidate : inOrder) {
-            existing.add(candidate.getIndex());
+
             List<InetAddress> own = candidate.inetAddresses().toList();
             addresses.addAll(own);
             boolean hasFamily = own.stream().anyMatch(address -> address instanceof Inet6Address == ipv6);
@@ -52,8 +50,7 @@ record HostInterfaces(
                 // The interface has disappeared since it was listed, so it counts as down.
             }
         }
-        return new HostInterfaces(
-                List.copyOf(joinable), Set.copyOf(existing), Set.copyOf(addresses), List.copyOf(names));
+        return new HostInterfaces(List.copyOf(joinable), Set.copyOf(addresses), List.copyOf(names));
     }
 
     /** Whether the host lacks a non-loopback address of the given family (IPv6 or IPv4). */

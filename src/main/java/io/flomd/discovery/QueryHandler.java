@@ -5,6 +5,7 @@ import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;
 import io.flomd.wire.MessageWriter;
+import io.flomd.wire.TableIdentity;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -47,6 +48,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
 
     private final DiscoveryResponder.Settings settings;
     private final Supplier<@Nullable InetSocketAddress> lockListener;
+    private final TableClaim claim;
     private final Predicate<InetAddress> isOwn;
     private final Predicate<InetAddress> mayAsk;
     private final DiscoveryListener listener;
@@ -68,6 +70,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     QueryHandler(
             DiscoveryResponder.Settings settings,
             Supplier<@Nullable InetSocketAddress> lockListener,
+            TableClaim claim,
             Predicate<InetAddress> isOwn,
             Predicate<InetAddress> mayAsk,
             DiscoveryListener listener,
@@ -75,6 +78,7 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
             Ticker ticker) {
         this.settings = settings;
         this.lockListener = lockListener;
+        this.claim = claim;
         this.isOwn = isOwn;
         this.mayAsk = mayAsk;
         this.listener = listener;
@@ -120,29 +124,42 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
             ctx.channel().config().setAutoRead(false);
         }
         InetSocketAddress sender = packet.sender();
+        FlomMessage.DiscoverRequest query = parse(packet.content());
+        TableIdentity asker = query == null ? null : query.table();
         if (isWarmUp(ctx, sender)) {
-            if (isQuery(packet.content())) {
-                warmUp(ctx, settings.answer(sender), sender);
+            if (query != null) {
+                warmUp(ctx, settings.answer(sender, claim.identity()), sender);
             }
-            return;
-        }
-        InetSocketAddress accepting = lockListener.get();
-        if (!isQuery(packet.content())) {
+        } else if (query == null) {
             listener.datagram(Outcome.MALFORMED);
-        } else if (accepting == null) {
-            listener.datagram(Outcome.NOT_LISTENING);
-        } else if (!canReach(accepting, sender.getAddress())) {
-            listener.datagram(Outcome.UNREACHABLE);
-        } else if (!mayAsk.test(sender.getAddress())) {
-            listener.datagram(Outcome.REFUSED);
-        } else if (!limiter.allows(sender.getAddress(), nowNanos)) {
-            listener.datagram(Outcome.LIMITED);
-        } else if (!ctx.channel().isWritable()) {
-            listener.datagram(Outcome.SEND_FAILED);
+        } else if (asker == null) {
+            answer(ctx, sender, claim.isServing() ? lockListener.get() : null, listener, nowNanos);
         } else {
-            ByteBuf answer = Unpooled.wrappedBuffer(settings.answer(accepting));
+            // The meters are about clients, so the queries with which servers watch their group are not counted.
+            answer(ctx, sender, claim.listenerFor(asker), outcome -> {}, nowNanos);
+        }
+    }
+
+    private void answer(
+            ChannelHandlerContext ctx,
+            InetSocketAddress sender,
+            @Nullable InetSocketAddress accepting,
+            DiscoveryListener outcomes,
+            long nowNanos) {
+        if (accepting == null) {
+            outcomes.datagram(Outcome.NOT_LISTENING);
+        } else if (!canReach(accepting, sender.getAddress())) {
+            outcomes.datagram(Outcome.UNREACHABLE);
+        } else if (!mayAsk.test(sender.getAddress())) {
+            outcomes.datagram(Outcome.REFUSED);
+        } else if (!limiter.allows(sender.getAddress(), nowNanos)) {
+            outcomes.datagram(Outcome.LIMITED);
+        } else if (!ctx.channel().isWritable()) {
+            outcomes.datagram(Outcome.SEND_FAILED);
+        } else {
+            ByteBuf answer = Unpooled.wrappedBuffer(settings.answer(accepting, claim.identity()));
             ctx.write(new DatagramPacket(answer, sender))
-                    .addListener(sent -> listener.datagram(sent.isSuccess() ? Outcome.ANSWERED : Outcome.SEND_FAILED));
+                    .addListener(sent -> outcomes.datagram(sent.isSuccess() ? Outcome.ANSWERED : Outcome.SEND_FAILED));
         }
     }
 
@@ -162,17 +179,17 @@ final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
                 || isOwn.test(source);
     }
 
-    private boolean isQuery(ByteBuf content) {
+    private FlomMessage.@Nullable DiscoverRequest parse(ByteBuf content) {
         int length = content.readableBytes();
         if (length > settings.maxDatagramBytes()) {
-            return false; // the datagram was too long for the buffer
+            return null; // the datagram was too long for the buffer
         }
         content.getBytes(content.readerIndex(), datagram, 0, length);
         try {
             FlomMessage message = MessageReader.readDatagram(datagram, 0, length, settings.maxDatagramBytes());
-            return message instanceof FlomMessage.DiscoverRequest;
+            return message instanceof FlomMessage.DiscoverRequest query ? query : null;
         } catch (MalformedMessageException e) {
-            return false;
+            return null;
         }
     }
 

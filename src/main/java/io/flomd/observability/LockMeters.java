@@ -86,6 +86,10 @@ public enum LockMeters implements MeterDocumentation {
     ACCESS_DRY_RUN(
             "flom.access.dryrun", COUNTER, "Requests that an access rule would have denied in a dry run", Tag.RULE),
     DISCOVERY_REQUESTS("flom.discovery.requests", COUNTER, "Discovery datagrams received", Tag.OUTCOME),
+    DISCOVERY_OTHER_TABLES(
+            "flom.discovery.other.tables",
+            GAUGE,
+            "Servers that answer in this server's multicast group for another lock table, up to 8"),
     HTTP_REFUSED(
             "flom.http.refused",
             COUNTER,

@@ -51,6 +51,9 @@ public final class LockServiceHealth implements HealthIndicator {
                     .withDetail("group", discovery.group())
                     .withDetail("groupPort", discovery.port())
                     .withDetail("interfaces", discovery.interfaces());
+            if (!discovery.otherTables().isEmpty()) {
+                health.withDetail("otherTables", discovery.otherTables());
+            }
         }
     }
 

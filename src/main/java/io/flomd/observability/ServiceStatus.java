@@ -22,9 +22,9 @@ public record ServiceStatus(
 
     /**
      * State of the discovery responder. {@code joined} is true if it has joined the multicast group on at least one
-     * interface.
+     * interface. {@code otherTables} has the servers that answer in the group for another lock table.
      */
-    public record Discovery(String group, int port, List<String> interfaces, boolean joined) {
+    public record Discovery(String group, int port, List<String> interfaces, boolean joined, List<String> otherTables) {
         public Discovery {
             interfaces = List.copyOf(interfaces);
         }

@@ -349,16 +349,32 @@ public sealed interface FlomMessage {
         }
     }
 
-    /** discover_8: a client asks for the address of the server. */
-    record DiscoverRequest() implements FlomMessage {}
+    /**
+     * discover_8: a client asks for the address of the server.
+     *
+     * @param table the sender's lock table if the sender is a server that watches its group; null for a client
+     */
+    record DiscoverRequest(@Nullable TableIdentity table) implements FlomMessage {
+        /** Creates the query of a client. */
+        public DiscoverRequest() {
+            this(null);
+        }
+    }
 
     /**
      * discover_16: the address of the server.
      *
      * @param address host to connect to; empty for the sender of the answer
      * @param port TCP port
+     * @param table null for FLoM and for releases before 1.1.0
      */
-    record DiscoverAnswer(String address, int port) implements FlomMessage {}
+    record DiscoverAnswer(
+            String address, int port, @Nullable TableIdentity table) implements FlomMessage {
+        /** Creates an answer without an identity. */
+        public DiscoverAnswer(String address, int port) {
+            this(address, port, null);
+        }
+    }
 
     /** mngmnt_8: a client asks the server to shut down, at once or when it is idle. */
     record Shutdown(@Nullable String peerId, boolean immediate) implements FlomMessage {}

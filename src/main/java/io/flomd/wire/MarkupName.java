@@ -40,6 +40,8 @@ enum MarkupName {
     WAITED,
     POSITION,
     WARNING,
+    TABLE,
+    KIND,
     /**
      * The constants from here to {@code REASON}, and {@code DETACHED}, are attributes of leases; see
      * {@link LeaseRequestAttributes} and {@link LeaseReplyAttributes}.

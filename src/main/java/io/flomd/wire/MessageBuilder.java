@@ -68,6 +68,7 @@ final class MessageBuilder {
 
     private int step;
     private boolean shutdownSeen;
+    private @Nullable TableIdentity table;
 
     /**
      * Begins an element.
@@ -140,6 +141,8 @@ final class MessageBuilder {
             throw new MalformedMessageException(
                     UNKNOWN_MESSAGE, "unknown message with verb " + verb + " and step " + step);
         }
+        String id = text(MarkupName.TABLE);
+        table = id == null ? null : new TableIdentity(id, TableIdentity.Kind.of(text(MarkupName.KIND)));
         values.clear();
     }
 
@@ -165,8 +168,9 @@ final class MessageBuilder {
                 LeaseReplyAttributes loss = leaseReply();
                 yield new FlomMessage.Ping(step, loss, loss == null ? null : optionalName());
             }
-            case DISCOVER_REQUEST -> new FlomMessage.DiscoverRequest();
-            case DISCOVER_ANSWER -> new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "network address"), port());
+            case DISCOVER_REQUEST -> new FlomMessage.DiscoverRequest(table);
+            case DISCOVER_ANSWER ->
+                new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "network address"), port(), table);
             case SHUTDOWN -> {
                 required(shutdownSeen ? Boolean.TRUE : null, "shutdown element");
                 yield new FlomMessage.Shutdown(text(PEERID), int32(IMMEDIATE) != 0);

@@ -27,8 +27,8 @@ public final class MessageWriter {
     static final byte[] UNLOCK_8 = start(2, 8);
     private static final byte[] PING_8 = start(3, 8);
     private static final byte[] PING_16 = start(3, 16);
-    private static final byte[] DISCOVER_8 = start(4, 8);
-    private static final byte[] DISCOVER_16 = start(4, 16);
+    private static final byte[] DISCOVER_8 = openStart(4, 8);
+    private static final byte[] DISCOVER_16 = openStart(4, 16);
     private static final byte[] SHUTDOWN_8 = start(5, 8);
 
     static final byte[] SESSION = Bytes.ascii("<session peerid=\"");
@@ -75,10 +75,11 @@ public final class MessageWriter {
                 name(sink, ping.name());
                 sink.put(CLOSE);
             }
-        } else if (message instanceof FlomMessage.DiscoverRequest) {
-            sink.put(DISCOVER_8);
+        } else if (message instanceof FlomMessage.DiscoverRequest query) {
+            startDiscovery(sink, DISCOVER_8, query.table());
         } else if (message instanceof FlomMessage.DiscoverAnswer answer) {
-            sink.put(DISCOVER_16).put(NETWORK).escaped(answer.address());
+            startDiscovery(sink, DISCOVER_16, answer.table());
+            sink.put(NETWORK).escaped(answer.address());
             sink.put(PORT.attribute).number(answer.port()).put(CLOSE);
         } else if (message instanceof FlomMessage.Shutdown shutdown) {
             sink.put(SHUTDOWN_8);
@@ -243,11 +244,28 @@ public final class MessageWriter {
         }
     }
 
+    /** Writes the identity on the msg element, because FLoM rejects unknown attributes on the network element. */
+    private static void startDiscovery(ByteSink sink, byte[] openStart, @Nullable TableIdentity table) {
+        sink.put(openStart);
+        if (table != null) {
+            sink.put(MarkupName.TABLE.attribute)
+                    .escaped(table.id())
+                    .put(MarkupName.KIND.attribute)
+                    .escaped(table.kind().word());
+        }
+        sink.put(Bytes.ascii("\">"));
+    }
+
     private static byte[] start(int verb, int step) {
+        return new ByteSink().put(openStart(verb, step)).put(Bytes.ascii("\">")).toByteArray();
+    }
+
+    /** Returns the start of a message, up to the value of its last attribute. */
+    private static byte[] openStart(int verb, int step) {
         return new ByteSink()
                 .put(XML_DECLARATION)
                 .put(Bytes.ascii("<msg level=\"" + MessageBuilder.PROTOCOL_LEVEL))
-                .put(Bytes.ascii("\" verb=\"" + verb + "\" step=\"" + step + "\">"))
+                .put(Bytes.ascii("\" verb=\"" + verb + "\" step=\"" + step))
                 .toByteArray();
     }
 }

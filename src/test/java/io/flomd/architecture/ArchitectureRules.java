@@ -35,7 +35,7 @@ public final class ArchitectureRules {
             Map.entry("engine", Set.of("resource", "table", "text")),
             Map.entry(
                     "server", Set.of("resource", "table", "wire", "engine", "observability", "tls", "access", "text")),
-            Map.entry("discovery", Set.of("wire", "observability")),
+            Map.entry("discovery", Set.of("wire", "observability", "client")),
             Map.entry("cluster", Set.of("resource", "table", "engine", "text")),
             Map.entry("journal", Set.of("resource", "table", "engine")),
             Map.entry("web", Set.of("resource", "table", "observability", "access", "text")),

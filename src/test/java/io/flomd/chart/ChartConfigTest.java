@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.config.FlomProperties;
 import io.flomd.config.ServerProperties;
+import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
@@ -86,10 +87,13 @@ class ChartConfigTest {
     }
 
     @Test
-    void passesConfiguredNetworkInterfaceToDiscovery(CapturedOutput output) {
+    void passesConfiguredNetworkInterfaceToDiscovery(CapturedOutput output) throws Exception {
         RenderedChart chart =
                 Chart.renderValues("discovery: {mode: hostNetwork, networkInterface: nope0, multicastPort: 28016}");
-        assertThatThrownBy(() -> ChartService.start(chart, directory)).isNotNull();
+        try (ConfigurableApplicationContext context = ChartService.start(chart, directory)) {
+            assertThat(context.getBean(LockServiceHealth.class).status().isReady())
+                    .isFalse();
+        }
         assertThat(output).contains("flom.network.network-interface = nope0: 239.255.0.1 cannot be joined on it");
     }
 

@@ -104,7 +104,7 @@ final class OptionProbes {
                 RESOURCE_TIMEOUT,
                 "=0",
                 Scene.SETTINGS,
-                seen -> new ServerSearch(null, seen.settings(), seen.context()).leftMillis() == 0);
+                seen -> new ServerSearch(null, seen.settings(), seen.context(), null).leftMillis() == 0);
         add(
                 QUIET,
                 " -o0",
@@ -183,9 +183,16 @@ final class OptionProbes {
         setting(
                 SHOW_URL,
                 "=" + url,
-                seen -> new ServiceHttp(seen.settings(), seen.context())
-                        .services()
+                seen -> services(new ServiceHttp(seen.settings(), seen.context()))
                         .equals(List.of(new ServiceUrl(url))));
+    }
+
+    private static List<ServiceUrl> services(ServiceHttp http) {
+        try {
+            return http.services();
+        } catch (CommandFailure e) {
+            throw new AssertionError(e);
+        }
     }
 
     private void networkOptions(TlsFiles tls) {

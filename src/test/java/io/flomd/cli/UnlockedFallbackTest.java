@@ -111,7 +111,7 @@ class UnlockedFallbackTest {
      */
     @Test
     void implementsEveryMethodOfClientObserver() {
-        assertThat(UnlockedFallback.class.getDeclaredMethods())
+        assertThat(ServerContact.class.getDeclaredMethods())
                 .extracting(Method::getName)
                 .containsAll(Stream.of(ClientObserver.class.getMethods())
                         .map(Method::getName)

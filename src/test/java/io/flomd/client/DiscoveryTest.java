@@ -4,9 +4,11 @@ import static io.flomd.testing.ScriptedServer.HEADER;
 import static io.flomd.testing.ScriptedServer.first;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.Discovery.Found;
 import io.flomd.server.TestServer;
+import io.flomd.testing.FreePorts;
 import io.flomd.testing.ScriptedResponder;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -20,6 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DiscoveryTest {
@@ -173,11 +176,73 @@ class DiscoveryTest {
 
     @Test
     void otherSocketsCannotBindToUdpPortOfDiscoveryClient() throws IOException {
-        try (MulticastSocket socket = Discovery.unsharedSocket();
+        try (MulticastSocket socket = QuerySocket.unsharedSocket();
                 DatagramSocket other = new DatagramSocket(null)) {
             other.setReuseAddress(true);
             assertThatThrownBy(() -> other.bind(new InetSocketAddress(socket.getLocalPort())))
                     .isInstanceOf(IOException.class);
+        }
+    }
+
+    /** Adds an identity such as "a cluster" to an answer, unless it is null. */
+    private static String of(String table, String answer) {
+        return table == null
+                ? answer
+                : answer.replace("step=\"16\"", "step=\"16\" table=\"" + table.replace(" ", "\" kind=\"") + "\"");
+    }
+
+    /** Returns an observer that holds the client back until the responder has sent all its answers. */
+    private static ClientObserver afterAnswersOf(ScriptedResponder responder) {
+        return new ClientObserver() {
+            @Override
+            public void onDiscoveryWait(int attempt) {
+                await().until(() -> responder.answeredQueries() > attempt);
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a cluster, a cluster,",
+        "a cluster,,",
+        ",,",
+        "a single, a single,",
+        "a cluster, b cluster, own multicast group",
+        "a single,, own multicast group",
+        ", a later, own multicast group",
+        "a temporary, b single, a temporary one exits"
+    })
+    void takesNoServerWhenDifferentLockTablesAnswer(String first, String second, String remedy) {
+        try (ScriptedResponder responder =
+                new ScriptedResponder(List.of(List.of(of(first, ANSWER), of(second, answer("127.0.0.2", 1)))))) {
+            Discovery discovery = new Discovery(
+                    new ServerAddress.Multicast("127.0.0.1", responder.port()),
+                    null,
+                    DiscoverySettings.DEFAULT,
+                    afterAnswersOf(responder));
+            if (remedy == null) {
+                assertThat(discovery.findAll()).hasSize(2);
+            } else {
+                assertThatThrownBy(discovery::find).hasMessageContainingAll("127.0.0.1:31061 and 127.0.0.2:1", remedy);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void triesOtherNodeWhenFastestOneIsUnreachable(boolean answersLate) throws Exception {
+        try (TestServer server = new TestServer()) {
+            String blocked = of("a cluster", answer("127.0.0.1", FreePorts.one()));
+            List<String> both = List.of(
+                    blocked,
+                    of("a cluster", answer("127.0.0.1", server.address().getPort())));
+            try (ScriptedResponder responder =
+                            new ScriptedResponder(answersLate ? List.of(List.of(blocked), both) : List.of(both));
+                    FlomClient client = new FlomClient(
+                            ClientSettings.of(new ServerAddress.Multicast("127.0.0.1", responder.port())),
+                            afterAnswersOf(responder))) {
+                assertThat(client.acquire(LockRequest.of("r")).isHeld()).isTrue();
+            }
         }
     }
 }

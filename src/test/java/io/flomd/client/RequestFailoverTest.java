@@ -115,8 +115,7 @@ class RequestFailoverTest {
         failover.onQueueLost("a", ENDED, BEGIN);
         assertThat(failover.skipped()).isEqualTo(Set.of("a"));
         assertThat(failover.connectDeadlineNanos(BEGIN)).isEqualTo(BEGIN + seconds(60));
-        assertThat(failover.onNoServer(GONE, BEGIN + seconds(60) - 1))
-                .isEqualTo(Times.nanos(RequestFailover.FIRST_PAUSE));
+        assertThat(failover.onNoServer(GONE, BEGIN + seconds(60) - 1)).isEqualTo(Times.nanos(RetryPolicy.FIRST_PAUSE));
         assertThat(failover.skipped()).isEmpty();
         assertThatThrownBy(() -> failover.onNoServer(GONE, BEGIN + seconds(60)))
                 .isSameAs(ENDED)
@@ -171,7 +170,7 @@ class RequestFailoverTest {
             assertThat(pause).isGreaterThanOrEqualTo(last);
             last = pause;
         }
-        assertThat(last).isEqualTo(Times.nanos(RequestFailover.MAX_PAUSE));
+        assertThat(last).isEqualTo(Times.nanos(RetryPolicy.MAX_PAUSE));
     }
 
     @Test

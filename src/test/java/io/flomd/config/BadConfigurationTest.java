@@ -257,16 +257,28 @@ class BadConfigurationTest {
     @Test
     void ignoresClientAndKubernetesEnvironmentVariables() {
         Map<String, Object> variables = Map.of(
-                "FLOM_TRACE_MASK", "0x8",
-                "FLOM_JAVA", "/usr/bin/java",
-                "FLOM", "x",
-                "FLOM_SERVER", "somewhere",
-                "FLOM_SERVER_SERVICE_HOST", "10.0.0.1",
-                "FLOM_SERVER_SERVICE_PORT_LOCKS", "28015",
-                "FLOM_SERVER_PORT", "tcp://10.0.0.1:28015",
-                "FLOM_SERVER_PORT_28015_TCP_ADDR", "10.0.0.1");
+                "FLOM_TRACE_MASK",
+                "0x8",
+                "FLOM_JAVA",
+                "/usr/bin/java",
+                "FLOM",
+                "x",
+                "FLOM_SERVER",
+                "somewhere",
+                "FLOM_SERVER_SERVICE_HOST",
+                "10.0.0.1",
+                "FLOM_SERVER_SERVICE_PORT_LOCKS",
+                "28015",
+                "FLOM_SERVER_PORT",
+                "tcp://10.0.0.1:28015",
+                "FLOM_CLUSTER_PORT",
+                "tcp://10.0.0.1:28016",
+                "FLOM_SERVER_PORT_28015_TCP_ADDR",
+                "10.0.0.1");
         try (ConfigurableApplicationContext context = Bound.run(variables)) {
             assertThat(context.getBean(ServerProperties.class).maxConnections()).isEqualTo(AutoLimit.valueOf("auto"));
+            assertThat(context.getEnvironment().getProperty("flom.cluster.port", "28016"))
+                    .isEqualTo("28016");
         }
     }
 }

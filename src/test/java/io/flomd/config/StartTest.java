@@ -13,6 +13,7 @@ import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.engine.EngineObserver;
 import io.flomd.observability.BoundedLogging;
+import io.flomd.observability.LockServiceHealth;
 import io.flomd.observability.LockTraces;
 import io.flomd.observability.RequestTraces;
 import io.flomd.server.FlomServer;
@@ -352,8 +353,11 @@ class StartTest {
 
     @Test
     void explainsThatTheNetworkInterfaceDoesNotExist(CapturedOutput output) {
-        assertThatThrownBy(() -> start("--flom.network.network-interface=nope0"))
-                .isNotNull();
+        try (ConfigurableApplicationContext context = start("--flom.network.network-interface=nope0")) {
+            awaitLog(context);
+            assertThat(context.getBean(LockServiceHealth.class).status().isReady())
+                    .isFalse();
+        }
         assertThat(output)
                 .contains("flom.network.network-interface = nope0: 239.255.0.1 cannot be joined on it")
                 .doesNotContain("\tat ");

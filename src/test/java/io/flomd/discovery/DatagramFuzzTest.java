@@ -38,6 +38,7 @@ class DatagramFuzzTest extends FuzzHarness {
     private final EmbeddedChannel channel = new EmbeddedChannel(new QueryHandler(
             settings,
             () -> SERVER,
+            TestResponder.withoutTable(),
             InetAddress::isLoopbackAddress,
             client -> true,
             new DiscoveryListener() {

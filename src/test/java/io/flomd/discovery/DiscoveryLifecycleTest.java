@@ -64,14 +64,10 @@ class DiscoveryLifecycleTest {
     }
 
     @Test
-    void failsToStartWhenInterfaceDoesNotExist() throws Exception {
-        try (TestResponder server = new TestResponder(TestResponder.settings().withInterface("none7"))) {
-            assertThatExceptionOfType(DiscoveryException.class)
-                    .isThrownBy(server.responder::start)
-                    .withMessageStartingWith(
-                            "flom.network.network-interface = none7: 239.255.0.1 cannot be joined on it")
-                    .withMessageContaining("that are up: [")
-                    .withMessageContaining(TestResponder.loopbackName());
+    void waitsWhenInterfaceDoesNotExist() throws Exception {
+        try (TestResponder server =
+                TestResponder.started(TestResponder.settings().withInterface("none7"))) {
+            assertThat(server.responder.isRunning()).isTrue();
             assertThat(server.responder.status().joined()).isFalse();
         }
     }

@@ -2,6 +2,7 @@ package io.flomd.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.wire.TableIdentity;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -42,6 +43,18 @@ class DiscoveryReplyTest {
                 .withAdvertised(advertised)
                 .build();
         return new String(
-                settings.answer(new InetSocketAddress(InetAddress.getByName(bound), port)), StandardCharsets.UTF_8);
+                settings.answer(new InetSocketAddress(InetAddress.getByName(bound), port), null),
+                StandardCharsets.UTF_8);
+    }
+
+    /** FLoM ignores unknown attributes on the msg element, but rejects them on the network element. */
+    @Test
+    void writesIdentityWhereFlomIgnoresIt() {
+        byte[] answer = TestResponder.settings()
+                .build()
+                .answer(new InetSocketAddress(28_015), new TableIdentity("t1", TableIdentity.Kind.TEMPORARY));
+        assertThat(answer)
+                .asString(StandardCharsets.UTF_8)
+                .endsWith("step=\"16\" table=\"t1\" kind=\"temporary\"><network address=\"\" port=\"28015\"/></msg>");
     }
 }

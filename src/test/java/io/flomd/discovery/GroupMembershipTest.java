@@ -2,71 +2,35 @@ package io.flomd.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that the responder joins and leaves the multicast group as network interfaces appear and disappear, with both
- * epoll and NIO.
- */
+/** Tests joining the multicast group, with both epoll and NIO. */
 class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void joinsAndLeavesMulticastGroupAsInterfacesComeAndGo(boolean epoll) throws Exception {
+    void reportsWhatTheKernelHasJoined(boolean epoll) throws Exception {
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
-        GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
-        for (int round = 0; round < 3; round++) {
-            follow(socket, membership, List.of(loopback));
-            follow(socket, membership, List.of(loopback));
-            assertThat(membership.joinedNames()).containsExactly(loopback.getName());
-            follow(socket, membership, List.of());
-            assertThat(membership.joinedNames()).isEmpty();
-        }
-        assertThat(membership.lastRefusal).isNull();
-        socket.close();
-    }
+        GroupMembership joined =
+                GroupMembership.join(socket.channel(), InetAddress.getByName("239.255.77.91"), List.of(loopback));
+        GroupMembership wrongFamily =
+                GroupMembership.join(socket.channel(), InetAddress.getByName("ff15::1"), List.of(loopback));
+        assertThat(joined.joinedNames()).containsExactly(loopback.getName());
+        assertThat(joined.isCurrent(List.of(loopback))).isTrue();
+        assertThat(joined.isCurrent(List.of())).isFalse();
+        assertThat(wrongFamily.joinedNames()).isEmpty();
+        assertThat(wrongFamily.refusals()).singleElement().asString().startsWith(loopback.getName() + ": ");
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void staysInMulticastGroupWhileNetworkInterfaceIsDown(boolean epoll) throws Exception {
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
-        DiscoverySocket socket = open(epoll);
-        GroupMembership membership = new GroupMembership(socket.channel(), new InetSocketAddress("239.255.0.1", 0));
-        follow(socket, membership, List.of(loopback));
-        socket.channel()
-                .eventLoop()
-                .submit(() -> membership.follow(List.of(), Set.of(loopback.getIndex())))
-                .sync();
-        assertThat(membership.joinedNames()).containsExactly(loopback.getName());
         socket.close();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void reportsWhichInterfaceFailedToJoinMulticastGroup(boolean epoll) throws Exception {
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
-        DiscoverySocket socket = open(epoll);
-        InetSocketAddress group = new InetSocketAddress("239.255.0.1", 0);
-        GroupMembership first = new GroupMembership(socket.channel(), group);
-        GroupMembership rival = new GroupMembership(socket.channel(), new InetSocketAddress("ff15::1", 0));
-        follow(socket, first, List.of(loopback));
-        follow(socket, rival, List.of(loopback));
-        assertThat(rival.joinedNames())
-                .as("a socket of IPv4 and a group of IPv6")
-                .isEmpty();
-        assertThat(rival.lastRefusal).startsWith(loopback.getName() + ": ");
-        assertThat(first.joinedNames()).containsExactly(loopback.getName());
-        socket.close();
+        await().until(() -> !joined.isCurrent(List.of(loopback)));
     }
 
     @ParameterizedTest
@@ -82,15 +46,5 @@ class GroupMembershipTest {
 
     private static DiscoverySocket open(boolean epoll) {
         return DiscoverySocket.open(epoll, false, 0, 1025, new ChannelInboundHandlerAdapter());
-    }
-
-    /** Updates the multicast group membership as if the host had only the given interfaces. */
-    private static void follow(DiscoverySocket socket, GroupMembership membership, List<NetworkInterface> wanted)
-            throws Exception {
-        Set<Integer> existing = wanted.stream().map(NetworkInterface::getIndex).collect(Collectors.toSet());
-        socket.channel()
-                .eventLoop()
-                .submit(() -> membership.follow(wanted, existing))
-                .sync();
     }
 }

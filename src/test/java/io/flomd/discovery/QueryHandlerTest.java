@@ -212,6 +212,7 @@ class QueryHandlerTest {
                     }
                     return accepting;
                 },
+                TestResponder.withoutTable(),
                 address -> address.isLoopbackAddress() || address.equals(own),
                 address -> !address.getHostAddress().equals(REFUSED),
                 listener,

@@ -18,8 +18,8 @@ final class TestResponder implements AutoCloseable {
 
     TestResponder(Settings settings) throws Exception {
         lockListener = new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 28_015);
-        responder =
-                new DiscoveryResponder(settings.build(), () -> lockListener, source -> true, this::count, broken -> {
+        responder = new DiscoveryResponder(
+                settings.build(), () -> lockListener, withoutTable(), source -> true, this::count, broken -> {
                     throw new AssertionError(broken);
                 });
     }
@@ -28,6 +28,11 @@ final class TestResponder implements AutoCloseable {
         TestResponder started = new TestResponder(settings);
         started.responder.start();
         return started;
+    }
+
+    /** Returns the claim of a server that sends no identity and does not watch its group. */
+    static TableClaim withoutTable() {
+        return new TableClaim(() -> null, () -> null, why -> {});
     }
 
     static Settings settings() {

@@ -61,34 +61,6 @@ class DiscoveryNetworkIT {
         }
     }
 
-    @Test
-    @Tag("release")
-    void clientUsesServerThatAnswersFirst() {
-        Switch lan = networks.network("lan");
-        Host one = host(lan, "one", "10.77.0.1");
-        Host two = host(lan, "two", "10.77.0.2");
-        Host client = host(lan, "three", "10.77.0.3");
-        FlomdServer first = start(one, "flom.daemon.unicast-address=0.0.0.0");
-        FlomdServer second = start(two, "flom.daemon.unicast-address=0.0.0.0");
-        FoundServer found = FoundServer.search(client, GROUP, PORT);
-        assertThat(found.host()).isIn("10.77.0.1", "10.77.0.2");
-        found.lockFrom(client);
-        first.suspend();
-        assertThat(FoundServer.search(client, GROUP, PORT).host())
-                .as("the first server is late")
-                .isEqualTo("10.77.0.2");
-        first.resume();
-        second.suspend();
-        assertThat(FoundServer.search(client, GROUP, PORT).host())
-                .as("the second server is late")
-                .isEqualTo("10.77.0.1");
-        second.resume();
-        first.close();
-        assertThat(FoundServer.search(client, GROUP, PORT).host()).isEqualTo("10.77.0.2");
-        second.close();
-        assertThat(FoundServer.search(client, GROUP, PORT).host()).isEmpty();
-    }
-
     @ParameterizedTest
     @CsvSource({"2, 500", "7, 300"})
     void clientGivesUpAfterConfiguredAttemptsWhenNoServerAnswers(int attempts, int timeoutMillis) {
@@ -177,8 +149,11 @@ class DiscoveryNetworkIT {
         host.plug(networks.network("lan"), "eth0", "fd77::1/64");
         RunningProcess refused =
                 FlomdServer.launch(host, PORT, "flom.daemon.unicast-address=::", "flom.network.network-interface=eth0");
-        assertThat(refused.awaitEnd(Duration.ofMinutes(3))).isEqualTo(1);
-        assertThat(refused.text()).contains("This host has no IPv4 address: use a group such as ff08::1");
+        refused.await(
+                "the advice",
+                Duration.ofMinutes(3),
+                line -> line.contains("This host has no IPv4 address: use a group such as ff08::1"));
+        refused.close();
         start(host, "flom.daemon.unicast-address=::", "flom.daemon.multicast-address=ff08::1");
     }
 

@@ -69,7 +69,7 @@ class MeterNamesAndHealthTest {
                 true,
                 false,
                 null,
-                new ServiceStatus.Discovery("239.255.0.1", 28016, interfaces, joined),
+                new ServiceStatus.Discovery("239.255.0.1", 28016, interfaces, joined, List.of()),
                 null);
     }
 

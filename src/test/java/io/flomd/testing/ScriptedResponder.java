@@ -19,6 +19,7 @@ public final class ScriptedResponder implements AutoCloseable {
     private final MulticastSocket socket;
     private final List<List<String>> script;
     private final List<String> received = new CopyOnWriteArrayList<>();
+    private volatile int answeredQueries;
 
     /** Starts a responder on a free loopback port. */
     public ScriptedResponder(List<List<String>> script) {
@@ -60,6 +61,11 @@ public final class ScriptedResponder implements AutoCloseable {
         return received;
     }
 
+    /** Returns the number of datagrams whose replies have all been sent. */
+    public int answeredQueries() {
+        return answeredQueries;
+    }
+
     private void respond() {
         DatagramPacket packet = new DatagramPacket(new byte[2000], 2000);
         try {
@@ -72,6 +78,7 @@ public final class ScriptedResponder implements AutoCloseable {
                     byte[] bytes = answer.getBytes(StandardCharsets.UTF_8);
                     socket.send(new DatagramPacket(bytes, bytes.length, packet.getSocketAddress()));
                 }
+                answeredQueries = number + 1;
             }
         } catch (IOException closed) {
             // The test has closed the socket.

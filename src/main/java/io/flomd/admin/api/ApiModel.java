@@ -335,6 +335,8 @@ final class ApiModel {
      * @param alone whether the server belongs to no cluster
      * @param cutOffMillis time since the node was partitioned from its cluster; absent if the node is connected. The
      *     node's view of the locks is outdated by this much
+     * @param otherTables servers that answer in this server's multicast group for another lock table; absent if there
+     *     are none
      */
     record Info(
             String version,
@@ -349,5 +351,6 @@ final class ApiModel {
             boolean draining,
             boolean alone,
             @Nullable Long cutOffMillis,
-            @Nullable Environment environment) {}
+            @Nullable Environment environment,
+            @Nullable List<String> otherTables) {}
 }

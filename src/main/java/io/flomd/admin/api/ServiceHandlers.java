@@ -83,7 +83,10 @@ record ServiceHandlers(
                 facts.isDraining().getAsBoolean(),
                 facts.isAlone(),
                 ResourceHandlers.cutOffMillis(engine),
-                facts.environment());
+                facts.environment(),
+                reads && !facts.otherTables().get().isEmpty()
+                        ? facts.otherTables().get()
+                        : null);
     }
 
     private @Nullable String whyNoChanges(Caller caller) {

@@ -359,7 +359,8 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                 () -> true,
                 () -> false,
                 drains::add,
-                () -> tokens.has(Role.OPERATOR) ? null : "flom.admin.operator-token is not set");
+                () -> tokens.has(Role.OPERATOR) ? null : "flom.admin.operator-token is not set",
+                List::of);
     }
 
     @Override
