@@ -73,6 +73,10 @@ record CommitEvidence(RaftServer.Division division) {
 
     private boolean differs(TermIndex ofLeader, long leaderTerm) {
         TermIndex own = division.getRaftLog().getTermIndex(ofLeader.getIndex());
-        return own != null && own.getTerm() != ofLeader.getTerm() && own.getTerm() < leaderTerm;
+        // After Ratis has installed a snapshot, the entries that it replaces can still be in the log.
+        return own != null
+                && own.getIndex() > division.getRaftLog().getSnapshotIndex()
+                && own.getTerm() != ofLeader.getTerm()
+                && own.getTerm() < leaderTerm;
     }
 }

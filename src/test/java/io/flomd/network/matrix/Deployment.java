@@ -1,6 +1,7 @@
 package io.flomd.network.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.Haproxy;
 import io.flomd.network.ClusterNodes;
@@ -75,6 +76,13 @@ final class Deployment implements AutoCloseable {
     }
 
     void startProxy() throws IOException {
+        // The proxy takes a server out of service if its very first check fails or is slow.
+        for (String name : nodes.names()) {
+            await().atMost(Job.START_LIMIT)
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> nodes.curl(name, "/actuator/health/readiness", "-fm30")
+                            .contains("\"UP\""));
+        }
         Haproxy.startOn(proxyHost, folder, allServers());
     }
 
