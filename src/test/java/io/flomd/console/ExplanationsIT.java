@@ -108,7 +108,7 @@ class ExplanationsIT extends ConsoleFixture {
         assertThat(rows.locator(".c-who"))
                 .hasText(new String[] {"root@web2 nightly.sh[2]backup 2", "root@web1 nightly.sh[1]backup <i>1</i>"});
         assertThat(rows.first())
-                .containsText(Pattern.compile("\\d\\d:\\d\\d:\\d\\d\\s+\\d+ m?s\\s+\\d+ m?s\\s+Released"));
+                .containsText(Pattern.compile("\\d\\d:\\d\\d:\\d\\d\\s+\\d+ m?s\\s+\\d+ m?s\\s+Connection lost"));
         assertThat(page.locator(".reach")).containsText("Complete since ");
         button(page, "24 hours").click();
         assertThat(page.locator(".legend")).containsText("Record incomplete");
