@@ -46,6 +46,9 @@ record OrdinaryRollout(int pods, int drainScrapes) {
             flom_cluster_disk_free_bytes 4000000000
             flom_cluster_members_differ 0
             flom_cluster_tables 1
+            flom_cluster_disk_stall_seconds 0
+            flom_cluster_resignations_total 0
+            flom_discovery_other_tables 0
             flom_discovery_requests_total{outcome="limited"} 0
             """;
 
