@@ -25,6 +25,7 @@
   <patternset id="test">
     <include name="io/flomd/embedded/**"/>
     <include name="io/flomd/access/**"/>
+    <include name="io/flomd/admission/**"/>
     <include name="io/flomd/engine/**"/>
     <include name="io/flomd/table/**"/>
     <include name="io/flomd/observability/ClientLog.*"/>

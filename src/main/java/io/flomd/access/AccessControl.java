@@ -33,14 +33,8 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
         void onDenied(AccessRequest request, String rule, boolean isDryRun);
     }
 
-    /** Whether a client may request this lock. Each part of the request must be allowed. */
+    /** Whether a client may request this single lock. */
     public boolean allowsLock(AccessSubject subject, AcquireRequest request) {
-        return request.compound() == null
-                ? allowsPlain(subject, request)
-                : request.locks().stream().allMatch(lock -> allowsPlain(subject, lock));
-    }
-
-    private boolean allowsPlain(AccessSubject subject, AcquireRequest request) {
         ResourceName resource = request.resource();
         LockMode mode = request.mode();
         AcquireOptions options = request.options();

@@ -1,5 +1,6 @@
 package io.flomd.admin;
 
+import io.flomd.resource.ResourceName;
 import io.flomd.table.LockPage;
 import io.flomd.table.LockView;
 import io.flomd.table.RequestView;
@@ -44,6 +45,15 @@ public record Claim(
                         waiter.sinceMicros(),
                         waiter.options()),
                 page);
+    }
+
+    /** Returns the name that the client requested, which differs from the internal name of a child lock. */
+    public ResourceName requestedName() {
+        return request == null ? lock.name() : request.part(lock.name()).name();
+    }
+
+    public boolean isChild() {
+        return !requestedName().equals(lock.name());
     }
 
     public RequestView.Id requestId() {

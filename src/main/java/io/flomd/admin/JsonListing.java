@@ -98,6 +98,7 @@ final class JsonListing implements BiFunction<LockPages.Page, Boolean, String> {
         SessionInfo client = who.info();
         out.writeStartObject();
         out.writeStringProperty("name", lock.name().text());
+        writeIfPresent("requested", claim.isChild() ? claim.requestedName().text() : null);
         out.writeStringProperty("session", lock.session().toString());
         out.writeStringProperty("peerAddress", client.peerAddress());
         out.writeStringProperty("peerId", client.peerId());
@@ -107,6 +108,7 @@ final class JsonListing implements BiFunction<LockPages.Page, Boolean, String> {
         if (!inWaiters && !inAwaiting) {
             out.writeStringProperty("element", lock.element());
             out.writeNumberProperty("token", lock.token());
+            writeIfPresent("state", claim.isProvisional() ? "waiting" : null);
         }
         // Write the queue position only if the listing is unfiltered. A filter omits some waiters, so the counted
         // positions would be wrong.

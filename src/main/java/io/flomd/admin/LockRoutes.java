@@ -69,7 +69,7 @@ public record LockRoutes(LockEngine engine, EngineClock clock, Scheduler worker)
         if (name == null) {
             return ServerResponse.notFound().build();
         }
-        LockPages pages = new LockPages(engine, clock, ViewQuery.ofName(name, PAGE));
+        LockPages pages = new LockPages(engine, clock, ViewQuery.ofRequestedName(name, PAGE));
         return Mono.fromCallable(pages::skipEmpty)
                 .subscribeOn(worker)
                 .flatMap(any ->

@@ -29,7 +29,7 @@ public record LocksEndpoint(LockEngine engine, EngineClock clock) {
         ResourceName resource = ResourceName.ofBytes(name.getBytes(StandardCharsets.UTF_8));
         return resource == null
                 ? new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND)
-                : listing(ViewQuery.ofName(resource, LockRoutes.PAGE));
+                : listing(ViewQuery.ofRequestedName(resource, LockRoutes.PAGE));
     }
 
     private WebEndpointResponse<String> listing(ViewQuery query) {

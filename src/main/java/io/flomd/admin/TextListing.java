@@ -52,9 +52,7 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
         for (Iterator<LockPages.Page.Row> resources = report.resources().iterator(); resources.hasNext(); ) {
             LockPages.Page.Row row = resources.next();
             String type = row.resource().type().word();
-            row.holders()
-                    .forEach(holder ->
-                            add(holder, report, type, holder.lock().session().isKept() ? "kept" : "holds"));
+            row.holders().forEach(holder -> add(holder, report, type, stateOf(holder)));
             row.waiters().forEach(waiter -> add(waiter, report, type, "waits"));
             if (row.isUnused() && (resources.hasNext() || !report.isContinued())) {
                 List<String> cells = new ArrayList<>(Collections.nCopies(HEAD.size(), NONE));
@@ -69,6 +67,13 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
                 ? "This node is cut off from its cluster. These are the locks as of "
                         + left(report.cutOffMicros() / 1_000_000) + " ago.\n" + text()
                 : text();
+    }
+
+    private static String stateOf(Claim holder) {
+        if (holder.isProvisional()) {
+            return "waits";
+        }
+        return holder.lock().session().isKept() ? "kept" : "holds";
     }
 
     private void add(@Nullable String node, @Nullable String process, List<String> cells) {
@@ -87,9 +92,9 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
         SessionInfo client = who.info();
         add(
                 report.node(claim),
-                process(who, report, lock.options()),
+                process(who, report, claim),
                 List.of(
-                        visible(lock.name().text()),
+                        visible(claim.requestedName().text()),
                         type,
                         state,
                         lock.mode().name(),
@@ -106,10 +111,12 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
      * Returns the text of the process column: the client's process name, the purpose of its request, and the remaining
      * time if it has a lease or a kept lock.
      */
-    private static @Nullable String process(SessionClient client, LockPages.Page report, AcquireOptions options) {
+    private static @Nullable String process(SessionClient client, LockPages.Page report, Claim claim) {
+        AcquireOptions options = claim.lock().options();
         String process = client.info().process();
         String purpose = Stream.of(
                         options.reason(),
+                        claim.isChild() ? "under a reservation" : null,
                         options.priority() == 0 ? null : "priority " + options.priority(),
                         options.group() == null ? null : "group " + options.group())
                 .filter(Objects::nonNull)

@@ -78,7 +78,9 @@ final class CommandLine {
         }
         if (!(option instanceof Option.Flag)) {
             add(option, spelling, equals < 0 ? nextWord(option, spelling) : word.substring(equals + 1));
-        } else if (equals < 0 || option.isInOriginal) {
+        } else if (equals < 0
+                || option.isInOriginal
+                || List.of("yes", "true", "1").contains(word.substring(equals + 1))) {
             // FLoM ignores the value of a flag, as in --version=1.
             add(option, spelling, null);
         } else {

@@ -86,12 +86,19 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
      * @param source the option or variable that supplied the line, for error messages
      */
     static String key(String source, String line) throws CommandFailure {
-        String key = line.strip().split(" ", 2)[0];
-        if (!KEY.matcher(key).matches()) {
+        if (!isKey(line)) {
             throw CommandFailure.error("flom: " + source + ": '" + EscapedText.of(line)
                     + "' is an invalid value; expected the key that --take printed");
         }
-        return key;
+        return firstWord(line);
+    }
+
+    static boolean isKey(String line) {
+        return KEY.matcher(firstWord(line)).matches();
+    }
+
+    private static String firstWord(String line) {
+        return line.strip().split(" ", 2)[0];
     }
 
     private int status(boolean isThere) {

@@ -96,7 +96,7 @@ public final class FlomCommand {
             output.out(line.has(Options.HELP_ALL) ? Help.all() : Help.common());
             return ExitStatus.OK;
         }
-        Action action = OptionRules.check(line);
+        Action action = OptionRules.check(line, output);
         if (action == Action.DESCRIBE) {
             FixedOutputs.describe(line, output);
             return ExitStatus.OK;
@@ -155,7 +155,7 @@ public final class FlomCommand {
 
     private void printNameHints(CommandSettings settings) {
         for (String name : settings.nameHint ? settings.typedNames : List.<String>of()) {
-            String hint = SetHint.of(name);
+            String hint = SetHint.of(name, settings.line.has(Options.ELEMENT) || settings.resourceQuantity > 1);
             if (hint != null) {
                 output.err(hint);
             }

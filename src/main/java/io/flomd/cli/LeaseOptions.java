@@ -27,6 +27,9 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
         if (line.has(Options.TAKE_OVER)) {
             checkTakeOver();
         }
+        if (settings.action == Action.TAKE && line.has(Options.UNDER)) {
+            throw mistake("--take cannot be used with --under, because reservations cannot be nested");
+        }
         checkTimes(keep, hold);
         settings.keepMillis = keep;
         settings.holdMillis = hold;
@@ -66,7 +69,7 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
             throw mistake("--keep=" + TimeWithUnit.of(keep) + " is longer than --hold=" + TimeWithUnit.of(hold)
                     + "; the keep time must not exceed the hold time");
         }
-        if (line.has(Options.KEEP_IF) && keep == 0) {
+        if (settings.keepIf == KeepIf.SUCCESS && keep == 0) {
             throw mistake("--keep-if has no effect without --keep=TIME");
         }
         for (ResourceName name : settings.resourceNames) {

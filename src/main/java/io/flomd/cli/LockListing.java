@@ -43,7 +43,8 @@ final class LockListing {
             String mode,
             long quantity,
             String element,
-            String token) {
+            String token,
+            boolean isChild) {
         boolean isHolder() {
             return state == State.HELD || state == State.KEPT;
         }
@@ -93,7 +94,7 @@ final class LockListing {
                 }
             }
             if (entries.size() + omitted == before) {
-                add(new Entry(name, State.UNUSED, "", Duration.ZERO, "", "", 0, "", ""));
+                add(new Entry(name, State.UNUSED, "", Duration.ZERO, "", "", 0, "", "", false));
             }
         }
     }
@@ -103,10 +104,12 @@ final class LockListing {
         while (json.hasNext()) {
             JsonObject claim = json.readObject();
             String keptUntil = claim.text("keptUntil");
-            State state = !areHolders ? State.WAITING : keptUntil.isEmpty() ? State.HELD : State.KEPT;
+            boolean waits = !areHolders || claim.text("state").equals("waiting");
+            String requested = claim.text("requested");
+            State state = waits ? State.WAITING : keptUntil.isEmpty() ? State.HELD : State.KEPT;
             String process = claim.text("process");
             add(new Entry(
-                    claim.text("name"),
+                    requested.isEmpty() ? claim.text("name") : requested,
                     state,
                     process.isEmpty() ? claim.text("peerAddress") : process,
                     state == State.KEPT ? between(at, keptUntil) : between(claim.text("since"), at),
@@ -114,7 +117,8 @@ final class LockListing {
                     claim.text("mode"),
                     claim.number("quantity"),
                     claim.text("element"),
-                    claim.text("token")));
+                    claim.text("token"),
+                    !requested.isEmpty()));
         }
     }
 

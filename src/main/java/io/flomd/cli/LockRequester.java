@@ -4,6 +4,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockNotAcquiredException;
+import io.flomd.client.LockNotAcquiredException.Reason;
 import io.flomd.client.LockRequest;
 import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
@@ -41,7 +42,7 @@ final class LockRequester {
         try {
             while (true) {
                 try {
-                    return takesOver ? takeOver() : client.acquire(request());
+                    return takesOver ? takeOver() : acquireOrConfirmBusy();
                 } catch (FlomException e) {
                     if (!RetryPolicy.classify(e).isWorthWaiting()) {
                         throw e;
@@ -144,5 +145,25 @@ final class LockRequester {
             request = request.withElement(lock.element());
         }
         return settings.resourceCreate ? request : request.withoutCreation();
+    }
+
+    /**
+     * Acquires the locks. A timeout does not show that the server is still alive, so if a busy lock is to pass
+     * silently, this method asks once more without waiting.
+     */
+    private HeldLock acquireOrConfirmBusy() throws CommandFailure, InterruptedException {
+        try {
+            return client.acquire(request());
+        } catch (LockNotAcquiredException e) {
+            boolean isSilent = settings.line.has(Options.QUIET) || settings.statuses.containsKey(ExitCase.BUSY);
+            if (!isSilent || !e.isConflict() || e.reason() != Reason.TIMEOUT) {
+                throw e;
+            }
+            try {
+                return client.acquire(request().notWaiting());
+            } catch (LockNotAcquiredException again) {
+                throw again.isConflict() || again.reason() == Reason.CANNOT_WAIT ? e : again;
+            }
+        }
     }
 }

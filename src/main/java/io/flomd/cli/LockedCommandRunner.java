@@ -106,12 +106,12 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             }
             throw e;
         }
-        release(status);
+        boolean isRecorded = release(status);
         // Print after the release, so that a full stderr pipe cannot keep the lock held.
         if (launcher != null && launcher.isUnable()) {
             printUnable(words);
         }
-        return status;
+        return isRecorded ? status : settings.status(ExitCase.LOST);
     }
 
     /** Waits until the command has exited or was terminated, and returns the exit status of flom. */
@@ -305,9 +305,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         output.startErr("flom: some processes of the command cannot be killed").join(READER_LIMIT_MILLIS);
     }
 
-    private void release(int status) {
+    /** Releases the lock. Returns false if the release had to record the success of the command, and has failed. */
+    private boolean release(int status) {
         if (lock == null || lossReported) {
-            return;
+            return lock == null || !recordsSuccess(status);
         }
         trace.step("unlock");
         try {
@@ -320,10 +321,20 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             } else {
                 lock.releaseAfterFailure();
             }
+            return true;
         } catch (FlomException e) {
             output.err("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
             output.err("flom_client_unlock: ret_cod=" + e.code().code() + " ("
                     + e.code().text() + ")");
+            return !recordsSuccess(status);
         }
+    }
+
+    private boolean recordsSuccess(int status) {
+        boolean records = settings.keepIf == KeepIf.SUCCESS;
+        for (ResourceName name : settings.resourceNames) {
+            records |= name.isTransactional();
+        }
+        return records && status == 0;
     }
 }

@@ -107,7 +107,7 @@ record NamedLocks(CommandSettings settings, Output output) {
 
     /**
      * Warns about an option that has one value for all names, in two cases: if no name supports the option, or if it is
-     * written between names and so seems to apply to only one.
+     * written after a name and so seems to apply to only one.
      */
     private void warnIfMisleading(Option option) {
         Given given = settings.line.last(option);
@@ -116,7 +116,7 @@ record NamedLocks(CommandSettings settings, Output output) {
         }
         if (supporters(option) == 0) {
             output.err("flom: warning: " + unsupported(option, settings.resourceName()) + "; it is ignored");
-        } else if (supporters(option) > 1 && settings.line.texts(option).size() == 1 && isBetweenNames(given)) {
+        } else if (supporters(option) > 1 && settings.line.texts(option).size() == 1 && followsName(given)) {
             output.err("flom: warning: " + given.spelling() + " " + EscapedText.of(String.valueOf(given.value()))
                     + " applies to all names; put it before the first name, or give each name its own");
         }
@@ -126,7 +126,7 @@ record NamedLocks(CommandSettings settings, Output output) {
         return option == Options.LOCK_MODE ? settings.lockMode == LockMode.EX : settings.resourceQuantity == 1;
     }
 
-    private boolean isBetweenNames(Given value) {
+    private boolean followsName(Given value) {
         int before = 0;
         for (Given given : settings.line.given()) {
             if (given.option() == value.option()) {
@@ -134,7 +134,7 @@ record NamedLocks(CommandSettings settings, Output output) {
             }
             before += given.option() == Options.RESOURCE_NAME ? 1 : 0;
         }
-        return before > 0 && before < settings.resourceNames.size();
+        return before > 0;
     }
 
     /** Returns the number of names that support the option. */

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the action of a command line, and rejects any option that this action would ignore. These rules need only
- * the command line. Rules that also depend on configuration files are in {@link LeaseOptions} and {@link NamedLocks}.
+ * Determines the action of a command line, and warns of any option that this action ignores. It rejects such an option
+ * if ignoring it could do harm. These rules need only the command line. Rules that also depend on configuration files
+ * are in {@link LeaseOptions} and {@link NamedLocks}.
  */
 final class OptionRules {
     /** Options that apply to a whole request, although people might write them after each name. */
@@ -29,9 +30,10 @@ final class OptionRules {
     /**
      * Checks the command line and returns its action.
      *
-     * @throws CommandFailure if it selects two actions, or has an option or a command that its action does not use
+     * @throws CommandFailure if it selects two actions, or has an option or a command that its action cannot safely
+     *     ignore
      */
-    static Action check(CommandLine line) throws CommandFailure {
+    static Action check(CommandLine line, Output output) throws CommandFailure {
         Given selector = selector(line);
         Action action = selector == null ? Action.RUN : action(selector);
         if (selector != null) {
@@ -44,11 +46,14 @@ final class OptionRules {
         for (Given given : line.given()) {
             List<Action> users = given.option().actions;
             if (!users.isEmpty() && !users.contains(action)) {
-                throw unused(given, selector);
+                if (!isHarmless(given.option(), action)) {
+                    throw refusal(unused(given, selector));
+                }
+                output.err("flom: warning: " + unused(given, selector));
             }
         }
         if (line.texts(Options.RESOURCE_NAME).size() > 1) {
-            checkWholeRequest(line);
+            checkWholeRequest(line, output);
         }
         return action;
     }
@@ -100,10 +105,23 @@ final class OptionRules {
                 : "";
     }
 
-    private static CommandFailure unused(Given given, @Nullable Given selector) {
+    /**
+     * Whether the action can ignore the option. It cannot if the option suggests that the user means to lock instead of
+     * shutting the server down, or expects it to restrict what is locked, revoked or reported.
+     */
+    private static boolean isHarmless(Option option, Action action) {
+        return switch (action) {
+            case QUIESCE_EXIT, IMMEDIATE_EXIT -> option != Options.RESOURCE_NAME && option != Options.LOCK_MODE;
+            case RELEASE -> option != Options.MINE && option != Options.ELEMENT;
+            case TAKE -> option != Options.KEEP_IF && option != Options.HOLD;
+            default -> true;
+        };
+    }
+
+    private static String unused(Given given, @Nullable Given selector) {
         if (selector == null) {
-            return refusal(given.spelling() + " has no effect without "
-                    + selectorOf(given.option().actions.get(0)));
+            return given.spelling() + " has no effect without "
+                    + selectorOf(given.option().actions.get(0));
         }
         String advice = adviceOnShutdown(selector);
         if (given.option() == Options.RESOURCE_NAME && action(selector) == Action.SHOW) {
@@ -111,8 +129,8 @@ final class OptionRules {
         } else if (given.option() == Options.HOLD && action(selector) == Action.TAKE) {
             advice = "; --take=TIME limits how long the lock is held";
         }
-        return refusal(given.spelling() + " has no effect with " + describe(selector)
-                + (advice.isEmpty() ? "; omit it" : advice));
+        return given.spelling() + " has no effect with " + describe(selector)
+                + (advice.isEmpty() ? "; omit it" : advice);
     }
 
     private static Option selectorOf(Action action) {
@@ -124,10 +142,17 @@ final class OptionRules {
         throw new IllegalArgumentException(action.name());
     }
 
-    private static void checkWholeRequest(CommandLine line) throws CommandFailure {
+    private static void checkWholeRequest(CommandLine line, Output output) throws CommandFailure {
         for (Option option : REQUEST_WIDE) {
             if (new HashSet<>(line.texts(option)).size() > 1) {
-                throw refusal(option + " applies to all locks of a request, but has several values; give it once");
+                String message = option + " applies to all locks of a request, but has several values";
+                if (option == Options.HOLD
+                        || option == Options.KEEP
+                        || option == Options.UNDER
+                        || option == Options.GROUP) {
+                    throw refusal(message + "; give it once");
+                }
+                output.err("flom: warning: " + message + "; the last one counts");
             }
         }
     }

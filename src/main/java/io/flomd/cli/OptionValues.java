@@ -99,7 +99,7 @@ final class OptionValues extends SettingValues {
         }
     }
 
-    private void checkCasesCanOccur() throws CommandFailure {
+    private void checkCasesCanOccur() {
         boolean showsOnce = (line.text(Options.SHOW) != null || !line.words().isEmpty()) && !line.has(Options.WATCH);
         for (ExitCase exitCase : settings.statuses.keySet()) {
             String needed = switch (exitCase) {
@@ -109,9 +109,9 @@ final class OptionValues extends SettingValues {
                 case HELD, KEPT, FREE ->
                     settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";
             };
+            String message = "--status: the case '" + exitCase.word() + "' occurs only with " + needed;
             if (!needed.isEmpty()) {
-                throw CommandFailure.error(
-                        "flom: --status: the case '" + exitCase.word() + "' occurs only with " + needed);
+                output.err("flom: warning: " + message);
             }
         }
     }

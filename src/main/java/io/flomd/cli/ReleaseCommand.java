@@ -59,6 +59,10 @@ record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
         List<Entry> holders = http.listing(name, "").entries().stream()
                 .filter(entry -> entry.isHolder() && entry.resource().equals(name))
                 .toList();
+        if (!holders.stream().allMatch(Entry::isChild)) {
+            // A reservation and its job can have the same name. Revoking the reservation ends both.
+            holders = holders.stream().filter(holder -> !holder.isChild()).toList();
+        }
         if (holders.isEmpty()) {
             throw CommandFailure.error("flom: --release: " + http.explainUnused(name));
         }

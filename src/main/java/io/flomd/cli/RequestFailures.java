@@ -15,13 +15,11 @@ import io.flomd.wire.ReturnCode;
 record RequestFailures(CommandSettings settings) {
 
     CommandFailure notAcquired(LockNotAcquiredException e) {
-        if (settings.line.has(Options.QUIET) && isBusy(e) && e.isAnswered()) {
+        if (settings.line.has(Options.QUIET) && isBusy(e)) {
             return CommandFailure.silent(settings.status(ExitCase.BUSY));
         }
         CommandFailure failure = failure(e).because(cause(e));
-        return e.isAnswered()
-                ? failure
-                : failure.asNoServer(settings.statuses.getOrDefault(ExitCase.NO_SERVER, failure.exitStatus()));
+        return e.isAnswered() ? failure : failure.asNoServer(settings.status(ExitCase.NO_SERVER));
     }
 
     /**
@@ -29,7 +27,7 @@ record RequestFailures(CommandSettings settings) {
      * time out. A refusal of such a request therefore has another cause, such as a limit.
      */
     private boolean isBusy(LockNotAcquiredException e) {
-        return e.reason() == Reason.TIMEOUT || (e.reason() == Reason.BUSY && settings.resourceTimeoutMillis == 0);
+        return e.isConflict() && (e.reason() == Reason.TIMEOUT || settings.resourceTimeoutMillis == 0);
     }
 
     private CommandFailure failure(LockNotAcquiredException e) {

@@ -1,6 +1,7 @@
 package io.flomd.cli;
 
-import io.flomd.resource.AmbiguousSet;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
 import io.flomd.resource.UserInputName;
 import io.flomd.text.EscapedText;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +25,16 @@ final class SetHint {
      * Returns a warning about the name, or null if there is none.
      *
      * @param name the name as the user wrote it
+     * @param asksForElements whether other options show that the user means a set
      */
-    static @Nullable String of(String name) {
+    static @Nullable String of(String name, boolean asksForElements) {
         String semaphore = UserInputName.semaphoreInsteadOf(name);
         if (semaphore != null) {
             return "flom: '" + EscapedText.of(name) + "' is a single lock, because it begins with a slash; -r '"
                     + EscapedText.of(semaphore) + "' is a semaphore" + HIDE;
         }
-        int elements = AmbiguousSet.elements(UserInputName.of(name));
+        ResourceName resource = UserInputName.of(name);
+        int elements = resource.type() == ResourceType.SET && !asksForElements ? name.split("\\.", -1).length : 0;
         if (elements > 0) {
             return "flom: '" + name + "' is a set of " + elements + " elements: " + elements
                     + " commands run at once, each with an element as its last argument; -r /" + name

@@ -40,7 +40,12 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
         new OptionValues(settings, context.output()).apply();
         String under = context.environment().getOrDefault(UNDER_VARIABLE, "");
         if (settings.underKey == null && !under.isBlank()) {
-            settings.underKey = under;
+            if (DetachedLock.isKey(under)) {
+                settings.underKey = under;
+            } else {
+                context.output()
+                        .err("flom: warning: " + UNDER_VARIABLE + " is not a key that --take printed; it is ignored");
+            }
         }
         return settings;
     }

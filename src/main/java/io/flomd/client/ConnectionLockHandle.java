@@ -29,6 +29,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     private final LockRequest request;
     private volatile @Nullable HeldLock holder;
+    private volatile boolean isCommitted;
 
     ConnectionLockHandle(
             Connection connection,
@@ -105,6 +106,10 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             connection.close();
             throw e;
         }
+        // The server handles messages in order, so its answer to a later one confirms the release.
+        isCommitted = !rollback
+                && request.isTransactional()
+                && connection.isConfirmedSince(System.nanoTime(), settings.answerTimeout());
         // Reuse a dedicated connection only if no lock was lost. After a loss, the server may treat this release as an
         // error and close the connection.
         if (isDedicated && (partLost == null || !partLost.isDone())) {
@@ -113,6 +118,11 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
         if (pool.released(connection, resource)) {
             connection.closeGracefully(settings.closeTimeout());
         }
+    }
+
+    @Override
+    public boolean awaitRecorded(boolean commits) {
+        return !commits || isCommitted;
     }
 
     @Override

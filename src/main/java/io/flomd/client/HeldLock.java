@@ -4,6 +4,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.text.EscapedText;
 import io.flomd.wire.FlomMessage;
+import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -348,13 +349,13 @@ public final class HeldLock implements AutoCloseable {
     /**
      * Releases the lock. For a transactional sequence, this commits the value. Further calls do nothing.
      *
-     * <p>The protocol does not confirm a release, so this method may return before the server has processed it. The
-     * server has done so by the time {@link FlomClient#close()} returns, or the next request on the same connection is
-     * answered.
+     * <p>A release that commits a value or follows {@link #keepFor} waits for a server to confirm that, and is retried
+     * while the lease lives. Any other release may return before the server has processed it. The server has done so by
+     * the time {@link FlomClient#close()} returns, or the next request on the same connection is answered.
      *
      * @throws LockLostException if the lock was lost before this call
-     * @throws FlomException if the release cannot be sent, or if the server refused an earlier {@link #extend} or
-     *     {@link #keepFor}. In the second case the lock is still released
+     * @throws FlomException if the release cannot be sent or confirmed, or if the server refused an earlier
+     *     {@link #extend} or {@link #keepFor}. In the second case the lock is still released
      */
     public void release() {
         end(false);
@@ -369,7 +370,7 @@ public final class HeldLock implements AutoCloseable {
      * @throws FlomException if the release cannot be sent
      */
     public boolean rollback() {
-        boolean transactional = parts.stream().anyMatch(lock -> lock.resource().isTransactional());
+        boolean transactional = request.isTransactional();
         end(transactional);
         return transactional;
     }
@@ -394,6 +395,15 @@ public final class HeldLock implements AutoCloseable {
         LockLoss known = loss();
         if (known == null) {
             sendRelease(rollback);
+            boolean commits = !rollback && request.isTransactional();
+            if (!handle.awaitRecorded(commits)) {
+                throw new FlomException(
+                        ReturnCode.CONNECTION_CLOSED,
+                        "resource '" + resource() + "': no server confirmed "
+                                + (commits
+                                        ? "the commit, so the value may be issued again"
+                                        : "the keep time, so the job may run again"));
+            }
             return;
         }
         if (request.isCompound() || handle instanceof PartHandle) {

@@ -37,7 +37,8 @@ final class LeaseAcquisition {
      */
     private final CompletableFuture<Supplier<Grant>> decision = new CompletableFuture<>();
 
-    private final ChangeSignal changes = new ChangeSignal();
+    /** Announces the decision, and every later change of the request. */
+    final ChangeSignal changes = new ChangeSignal();
 
     private volatile @Nullable LeaseRenewer renewer;
     private volatile @Nullable LeaseLockHandle latest;
@@ -131,7 +132,7 @@ final class LeaseAcquisition {
 
     void onChange(LeaseLockHandle from) {
         switch (from.state()) {
-            case SENT -> {}
+            case SENT, ACCEPTING -> {}
             case QUEUED -> failIfTimedOut();
             case HELD, LOST -> decide(() -> new Grant(from, Objects.requireNonNull(from.answer())));
             case REFUSED -> fail(() -> Refusals.of(request, from.server(), Objects.requireNonNull(from.answer())));
@@ -147,6 +148,9 @@ final class LeaseAcquisition {
      */
     private RuntimeException ended(LeaseLockHandle from) {
         LockAnswer last = from.answer();
+        if (last != null && last.rc() == ReturnCode.INVALID_OPTION.code()) {
+            return Refusals.of(request, from.server(), last);
+        }
         LeaseReplyAttributes state =
                 last == null || last.rc() != ReturnCode.LOCK_CANT_LOCK.code() ? null : last.lease();
         return state == null
@@ -179,9 +183,19 @@ final class LeaseAcquisition {
         LeaseLockHandle last = Objects.requireNonNull(latest);
         FlomException outage = Objects.requireNonNull(renewer).outage();
         boolean isQueued = last.state() == LeaseLockMachine.State.QUEUED;
-        if (isOver(isQueued ? deadlineNanos : answerDeadlineNanos) && fail(() -> timeout(last, outage))) {
+        if (!isAccepting()
+                && isOver(isQueued ? deadlineNanos : answerDeadlineNanos)
+                && fail(() -> timeout(last, outage))) {
             cancel();
         }
+    }
+
+    /** Whether the grant has arrived. The request then no longer times out, because its keep time may have started. */
+    private boolean isAccepting() {
+        LeaseLockHandle last = latest;
+        return last != null
+                && (last.state() == LeaseLockMachine.State.ACCEPTING
+                        || last.state().isGranted());
     }
 
     private boolean isQueued() {
@@ -205,6 +219,9 @@ final class LeaseAcquisition {
     }
 
     private @Nullable Long nextDeadlineNanos() {
+        if (isAccepting()) {
+            return null;
+        }
         return deadlineNanos == null || isOver(deadlineNanos) ? answerDeadlineNanos : deadlineNanos;
     }
 
@@ -243,7 +260,7 @@ final class LeaseAcquisition {
 
     private FlomException timeout(LeaseLockHandle last, @Nullable FlomException outage) {
         LockAnswer answer = last.answer();
-        if (answer != null) {
+        if (answer != null && last.isInQueue) {
             return Refusals.timeout(request, last.server(), answer);
         }
         String unanswered = outage == null ? "no server answered" : String.valueOf(outage.getMessage());

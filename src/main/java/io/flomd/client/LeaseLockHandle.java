@@ -45,6 +45,10 @@ final class LeaseLockHandle implements LockHandle {
     final LockRequest request;
     private final LeaseAcquisition acquisition;
     final ClientLease lease;
+
+    /** Whether the server of the current connection has queued the request. */
+    volatile boolean isInQueue;
+
     private final ClientSettings settings;
 
     @GuardedBy("this")
@@ -160,6 +164,7 @@ final class LeaseLockHandle implements LockHandle {
      */
     void onDisconnected() {
         synchronized (this) {
+            isInQueue = false;
             unansweredSends += machine.onDisconnected() ? 1 : 0;
             State state = machine.state();
             acquisition.onOutage(state == State.QUEUED ? settings.reconnectTimeout() : settings.answerTimeout());
@@ -208,6 +213,7 @@ final class LeaseLockHandle implements LockHandle {
     @GuardedBy("this")
     private void applyEffects(Set<Effect> effects, LockAnswer received, LeaseReplyAttributes attributes) {
         if (effects.contains(Effect.QUEUED)) {
+            isInQueue = true;
             acquisition.onServed();
         }
         if (effects.contains(Effect.LOST)) {
@@ -249,6 +255,12 @@ final class LeaseLockHandle implements LockHandle {
     void onLeaseLost(LockLoss why) {
         synchronized (this) {
             loss = machine.onLeaseLost() ? why : loss;
+            if (machine.state() == State.FAILED && failure == null) {
+                failure = new FlomException(
+                        ReturnCode.CONNECTION_CLOSED,
+                        "resource '" + request.resource() + "': the lock was lost before its keep time was confirmed: "
+                                + why.detail());
+            }
         }
         reportLoss();
         acquisition.onChange(this);
@@ -361,6 +373,22 @@ final class LeaseLockHandle implements LockHandle {
         if (refused != null) {
             throw refused;
         }
+    }
+
+    @Override
+    public boolean awaitRecorded(boolean commits) {
+        // The wait is bounded, because the lease is lost if no server answers.
+        acquisition.changes.awaitUninterruptibly(() -> isRecorded(commits) || state().isTerminal(), null);
+        synchronized (this) {
+            if (refusedTime != null) {
+                throw refusedTime;
+            }
+        }
+        return isRecorded(commits);
+    }
+
+    private synchronized boolean isRecorded(boolean commits) {
+        return machine.isRecorded(commits);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
+import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.EnumSet;
@@ -30,6 +31,11 @@ final class LeaseLockMachine {
         /** The request has been sent, or will be sent on the next connection. */
         SENT,
         QUEUED,
+        /**
+         * The grant has arrived, and the client is starting the keep time. The first request carries none, so a grant
+         * that never arrives keeps nothing. The application gets the lock once a server has confirmed that time.
+         */
+        ACCEPTING,
         HELD,
         /** A compound request has lost one of its locks. The server keeps the others until the holder releases them. */
         LOST,
@@ -50,7 +56,7 @@ final class LeaseLockMachine {
 
         /** Whether the request is neither granted nor refused yet. */
         boolean isOpen() {
-            return this == SENT || this == QUEUED;
+            return this == SENT || this == QUEUED || this == ACCEPTING;
         }
 
         /** Whether the server still holds locks for this request that the application has not released. */
@@ -120,6 +126,11 @@ final class LeaseLockMachine {
     /** When the client last asked for a longer maximum or minimum hold time; null if it never has. */
     private @Nullable Long timeAskedNanos;
 
+    /** Whether a server has confirmed the latest keep time that the holder asked for, if any. */
+    private boolean isKeepConfirmed = true;
+
+    private boolean isReleaseConfirmed;
+
     LeaseLockMachine(LockRequest request) {
         this.request = request;
         this.wanted = request;
@@ -155,10 +166,8 @@ final class LeaseLockMachine {
     Message peekMessage(long nowNanos) {
         long keepMillis = millisUntil(keptUntilNanos, nowNanos);
         return switch (state) {
-            // Send the minimum hold time in the lock request itself, because the job may finish before a separate
-            // message could reach the server.
-            case SENT, QUEUED ->
-                new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), request.keepMillis());
+            case SENT, QUEUED -> new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), 0);
+            case ACCEPTING -> new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), request.keepMillis());
             case HELD, LOST -> {
                 boolean isExtended = wantedNanos != null && endNanos != NO_EXPIRY && endNanos - wantedNanos >= 0;
                 long extensionMillis = isExtended ? 0 : millisUntil(wantedNanos, nowNanos);
@@ -187,8 +196,9 @@ final class LeaseLockMachine {
         LeaseAnswer kind = LeaseAnswer.of(received, attributes, request.isCompound());
         Set<Effect> effects = EnumSet.noneOf(Effect.class);
         State before = state;
+        isReleaseConfirmed |= asked != null && asked.verb == Verb.RELEASE && received.rc() == ReturnCode.OK.code();
         state = switch (before) {
-            case SENT, QUEUED -> whileOpen(kind, asked, effects);
+            case SENT, QUEUED, ACCEPTING -> whileOpen(kind, asked, effects);
             case HELD, LOST -> whileGranted(kind, asked, effects);
             case KEEPING, RELEASING -> whileReleasing(kind, asked, effects);
             case REFUSED, FAILED, DISCONNECTED, ENDED -> before;
@@ -212,9 +222,7 @@ final class LeaseLockMachine {
      */
     private State whileOpen(LeaseAnswer kind, @Nullable Message asked, Set<Effect> effects) {
         return switch (kind) {
-            // An unsolicited notification of the grant does not say when the lock expires. If the lock has a maximum
-            // hold time, send the request again to find out.
-            case HELD -> asked == null && request.holdMillis() > 0 ? sending(state, effects) : State.HELD;
+            case HELD -> onGrant(asked, effects);
             case WAITING -> {
                 wasQueued = true;
                 effects.add(Effect.QUEUED);
@@ -231,8 +239,17 @@ final class LeaseLockMachine {
                 yield kind == LeaseAnswer.PART_LOST ? sending(State.RELEASING, effects) : State.REFUSED;
             }
             case RETIRED -> State.DISCONNECTED;
-            case BAD_VALUE, OTHER_REQUEST, ENDED -> State.REFUSED;
+            case BAD_VALUE -> state == State.ACCEPTING ? sending(State.RELEASING, effects) : State.REFUSED;
+            case OTHER_REQUEST, ENDED -> State.REFUSED;
         };
+    }
+
+    private State onGrant(@Nullable Message asked, Set<Effect> effects) {
+        if (request.keepMillis() > 0 && (asked == null || asked.keepMillis == 0)) {
+            return state == State.ACCEPTING ? state : sending(State.ACCEPTING, effects);
+        }
+        // A notification does not say when the lock expires. If it has a hold time, ask again to find out.
+        return asked == null && request.holdMillis() > 0 ? sending(state, effects) : State.HELD;
     }
 
     private State whileGranted(LeaseAnswer kind, @Nullable Message asked, Set<Effect> effects) {
@@ -314,6 +331,7 @@ final class LeaseLockMachine {
         }
         confirmed = asked.request;
         if (timeAskedNanos != null && asked.nanos - timeAskedNanos >= 0) {
+            isKeepConfirmed = true;
             keptUntilNanos = null;
             effects.add(Effect.TIME_CONFIRMED);
         }
@@ -363,7 +381,7 @@ final class LeaseLockMachine {
 
     /** Fails a request that is still pending. Returns false if it was already granted or refused. */
     boolean fail() {
-        boolean isOpen = state.isOpen();
+        boolean isOpen = state.isOpen() && state != State.ACCEPTING;
         state = isOpen ? State.FAILED : state;
         return isOpen;
     }
@@ -371,7 +389,10 @@ final class LeaseLockMachine {
     /** Handles the loss of the lease. Returns whether the lock was held, so that its holder must be notified. */
     boolean onLeaseLost() {
         boolean isLost = state == State.HELD;
-        if (!state.isTerminal()) {
+        if (state == State.ACCEPTING) {
+            // The keep time may have started, so a retry could find the lock busy although no job has run.
+            state = State.FAILED;
+        } else if (!state.isTerminal()) {
             state = state.isOpen() ? State.DISCONNECTED : State.ENDED;
         }
         return isLost;
@@ -412,7 +433,13 @@ final class LeaseLockMachine {
         wantedNanos = later(wantedNanos, time, nowNanos);
     }
 
+    /** Whether a server has stored what the release records: the keep time and, if it commits, the sequence value. */
+    boolean isRecorded(boolean commits) {
+        return isReleaseConfirmed || (isKeepConfirmed && !commits);
+    }
+
     void keepFor(Duration time, long nowNanos) {
+        isKeepConfirmed = false;
         keptUntilNanos = later(keptUntilNanos, time, nowNanos);
         state = state == State.RELEASING ? State.KEEPING : state;
     }

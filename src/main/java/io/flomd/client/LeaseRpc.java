@@ -54,8 +54,13 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
      * @throws FlomException if the server does not answer, or refuses the secret or the time
      */
     boolean lengthen(Connection connection, String secret, long ttlMillis) {
-        if (!isOpen(ask(connection, secret, null, limit(connection)))) {
+        LeaseReplyAttributes present =
+                ask(connection, LeaseRequestAttributes.ofDetached(secret, null), limit(connection));
+        if (!isOpen(present)) {
             return false;
+        } else if (LeaseReplyAttributes.NESTED.equals(present.reason())) {
+            throw new FlomException(
+                    ReturnCode.INVALID_OPTION, "the lock runs under another one, and " + LeaseReplyAttributes.NESTED);
         }
         requireAccepted(ask(connection, secret, ttlMillis, limit(connection)));
         return true;

@@ -70,4 +70,16 @@ interface LockHandle {
      * or cannot be handed to the application.
      */
     void drop();
+
+    /**
+     * Waits, after {@link #release}, until a server has stored what the release records. Returns at once if it records
+     * nothing.
+     *
+     * @param commits whether the release commits the value of a transactional sequence
+     * @return false if the lock was lost first
+     * @throws FlomException if the server refuses the keep time
+     */
+    default boolean awaitRecorded(boolean commits) {
+        return true;
+    }
 }

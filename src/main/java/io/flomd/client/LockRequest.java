@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.resource.LockMode;
+import io.flomd.resource.RequestNames;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.resource.TextName;
@@ -392,12 +393,21 @@ public final class LockRequest {
             }
             joined = joined.and(other.options);
             for (RequestedLock part : other.sortedLocks()) {
-                lock.requireSeparate(part);
-                all.forEach(one -> one.requireSeparate(part));
+                RequestNames.requireSeparate(lock.resource(), part.resource());
+                all.forEach(one -> RequestNames.requireSeparate(one.resource(), part.resource()));
                 all.add(part);
             }
         }
         return new LockRequest(lock, terms, joined, all);
+    }
+
+    /** Whether one of the locks is on a transactional sequence. */
+    boolean isTransactional() {
+        boolean isAny = lock.resource().isTransactional();
+        for (RequestedLock other : others) {
+            isAny |= other.resource().isTransactional();
+        }
+        return isAny;
     }
 
     static long millisToKeep(Duration time) {

@@ -56,29 +56,6 @@ record RequestedLock(
         return new RequestedLock(resource, mode, quantity, mayCreate, lifespanMillis, other, under);
     }
 
-    /**
-     * Checks that two locks can be part of the same request.
-     *
-     * @throws IllegalArgumentException if one of them includes the other
-     */
-    void requireSeparate(RequestedLock second) {
-        ResourceName one = resource;
-        ResourceName other = second.resource;
-        if (one.equals(other)) {
-            throw new IllegalArgumentException("resource '" + one + "' is named twice: name it once"
-                    + (one.type() == ResourceType.NUMERIC || one.type() == ResourceType.SET
-                            ? ", with the total quantity"
-                            : ""));
-        }
-        boolean isFirstAbove = other.isSameOrBelow(one);
-        ResourceName above = isFirstAbove ? one : other;
-        ResourceName below = isFirstAbove ? other : one;
-        if (below.isSameOrBelow(above)) {
-            throw new IllegalArgumentException(
-                    "the lock on resource '" + above + "' includes '" + below + "': name only '" + above + "'");
-        }
-    }
-
     CompoundAttributes.Part onWire() {
         return new CompoundAttributes.Part(
                 resource.bytesAsText(), mode.code(), quantity, mayCreate, lifespanMillis, element, under);

@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.resource.LockMode;
+import io.flomd.resource.RequestNames;
 import io.flomd.resource.ResourceName;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
@@ -31,7 +32,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
      * The maximum number of locks in one compound request. It must equal the server's limit. The value is repeated here
      * because the server's constant is not part of the client library.
      */
-    static final int MAX_PARTS = 16;
+    static final int MAX_PARTS = RequestNames.MAX_LOCKS;
     /**
      * Servers accept messages of 4,096 bytes by default. This limit leaves room for the process, lease and trace
      * attributes.

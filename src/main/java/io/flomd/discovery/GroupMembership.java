@@ -26,7 +26,8 @@ record GroupMembership(
             // The native transport reports some errors in the future and throws others, so it must run in a task.
             Throwable cause = channel.eventLoop()
                     .submit(() -> channel.joinGroup(new InetSocketAddress(group, 0), next)
-                            .syncUninterruptibly())
+                            .syncUninterruptibly()
+                            .isSuccess())
                     .awaitUninterruptibly()
                     .cause();
             if (cause == null && KernelGroups.membersOf(group).test(next.getIndex())) {

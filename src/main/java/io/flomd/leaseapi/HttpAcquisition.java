@@ -1,16 +1,19 @@
 package io.flomd.leaseapi;
 
+import io.flomd.admission.Admission;
+import io.flomd.admission.GrantWarnings;
+import io.flomd.admission.Verdict;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
-import io.flomd.engine.OtherPool;
 import io.flomd.leaseapi.TakeOverAudit.TakeOver;
-import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseStatus;
+import io.flomd.table.LeasedLock;
 import io.flomd.table.LockEffect.LeaseReply;
 import io.flomd.table.LockTimes;
 import io.flomd.table.Obstacle;
 import io.flomd.table.SessionInfo;
+import io.flomd.text.TimeWithUnit;
 import io.flomd.text.Traceparent;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
@@ -40,9 +43,12 @@ final class HttpAcquisition {
     private final long number;
     private final LeaseResources resources;
     private final AcquireRequest wanted;
-    private final LockTimes times;
+    private final Admission.LeaseTerms terms;
     private final LeaseCall call;
     private final LockEngine engine;
+
+    /** Warning that the lease lives longer than the request asks, or null. */
+    private @Nullable String ttlWarning;
 
     /**
      * @param takeOver null unless the request revokes the locks of the current holders
@@ -66,54 +72,42 @@ final class HttpAcquisition {
         this.resources = LeaseResources.of(request);
         LockRequestReader reader = new LockRequestReader(parameters, request);
         this.wanted = reader.acquireRequest(resources.names(), takeOver != null, reason);
-        this.times = reader.times(resources.names());
         this.call = LeaseCall.of(engine, clock, request);
+        this.terms = reader.terms(call.key(), number);
     }
 
     /** @param polls limits how many HTTP requests may wait for a lock at the same time */
     Mono<ApiRoute.Reply> run(ConcurrencyLimit polls) {
-        call.checkNotDraining(0);
+
         boolean isSequential = call.severalLocks(number).isResponsibleFor(wanted);
-        checkAccess();
-        checkTableLevel(isSequential);
+        LockTimes times = admit(isSequential);
 
         ObjLongConsumer<AcquireRequest> beforeSubmit = traceAndAudit();
         Duration maxPoll = request.find(LeaseParameters.POLL).orElse(DEFAULT_POLL);
         Duration poll = times.waitMicros() > 0 ? maxPoll : Duration.ZERO;
         Mono<List<LeaseReply>> submitted = isSequential
                 ? call.severalLocks(number).acquire(wanted.locks(), times, poll, beforeSubmit)
-                : submit(poll, beforeSubmit).map(List::of);
+                : submit(times, poll, beforeSubmit).map(List::of);
         Mono<List<LeaseReply>> replies =
                 poll.isZero() ? submitted : polls.limit(submitted.flux()).singleOrEmpty();
         return openLeaseIfRequested().then(replies).map(this::respond);
     }
 
-    /** @throws ApiProblem if an access rule denies one of the locks */
-    private void checkAccess() {
-        AcquireOptions options = wanted.options();
-        for (AcquireRequest lock : wanted.locks()) {
-            if (!settings.access().allowsLock(call.subject(), lock)) {
-                throw ApiProblem.of(
-                        ProblemType.DENIED,
-                        "an access rule denies " + lock.resource() + " in mode " + lock.mode()
-                                + (options.priority() == 0 ? "" : ", or the priority")
-                                + (options.group() == null ? "" : ", or the group"));
-            }
-        }
-    }
-
     /**
-     * @throws ApiProblem if the request needs a feature that the cluster's table level (its feature version) does not
-     *     include yet
+     * Returns the times of the request.
+     *
+     * @throws ApiProblem if the request is not admitted
      */
-    private void checkTableLevel(boolean isSequential) {
-        // If SeveralLocks will serve the request, check for table level 3, which requests with options need too. Below
-        // that level, the lease would mistake the very high request numbers that SeveralLocks generates for the
-        // client's own latest request numbers.
-        String why = engine.whyUnsupported(isSequential ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted);
-        if (why != null) {
-            throw ApiProblem.of(ProblemType.NOT_READY, why);
+    private LockTimes admit(boolean isSequential) {
+        // SeveralLocks needs table level 3, as requests with options do. Below that level, the lease would mistake the
+        // very high request numbers that it generates for the client's own.
+        AcquireRequest submitted = isSequential ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted;
+        Verdict verdict = new Admission(engine, settings.access(), settings.bounds())
+                .ofLease(call.subject(), wanted, submitted, terms);
+        if (verdict instanceof Verdict.Admitted admitted) {
+            return admitted.times();
         }
+        throw LeaseResponses.notAdmitted(verdict);
     }
 
     /**
@@ -133,24 +127,41 @@ final class HttpAcquisition {
     }
 
     /**
-     * Opens or renews the lease if the request specifies a time to live. If the request repeats an earlier one, it
-     * cannot shorten the lease's time to live, because a repeated request may arrive late.
+     * Opens or renews the lease if the request specifies a time to live. It never shortens that time, because the
+     * lease's other locks rely on it.
      */
     private Mono<Void> openLeaseIfRequested() {
         Duration ttl = request.find(parameters.ttl).orElse(null);
         if (ttl == null) {
             return Mono.empty();
         }
-        boolean isRepeated = engine.query(table -> table.knowsLease(call.key(), number));
-        return call.open(ttl, !isRepeated).doOnNext(LeaseResponses::requireOpen).then();
+        return call.open(ttl, false)
+                .doOnNext(reply -> {
+                    LeaseResponses.requireOpen(reply);
+                    long millis = reply.leftMicros() / 1_000;
+                    if (millis > ttl.toMillis()) {
+                        ttlWarning = "the lease keeps its longer ttl of " + TimeWithUnit.of(millis)
+                                + "; hold limits one lock, and POST /lease shortens the lease";
+                    }
+                })
+                .then();
     }
 
-    private Mono<LeaseReply> submit(Duration poll, ObjLongConsumer<AcquireRequest> beforeSubmit) {
+    /**
+     * Submits the request. The keep time of a request that may wait is added only once the lock is granted and its
+     * client is still connected, so that a client that has died in the queue starts none.
+     */
+    private Mono<LeaseReply> submit(LockTimes times, Duration poll, ObjLongConsumer<AcquireRequest> beforeSubmit) {
         return Mono.defer(() -> {
-            call.checkNotDraining(number);
             call.severalLocks(number).checkIsUnused();
             beforeSubmit.accept(wanted, number);
-            return call.acquire(number, wanted, times, poll);
+            if (times.keepMicros() == 0 || !wanted.mayWait()) {
+                return call.acquire(number, wanted, times, poll);
+            }
+            return call.acquire(number, wanted, new LockTimes(times.waitMicros(), times.holdMicros(), 0), poll)
+                    .flatMap(reply -> reply.status() == LeaseStatus.HELD
+                            ? call.acquire(number, wanted, times, Duration.ZERO)
+                            : Mono.just(reply));
         });
     }
 
@@ -158,12 +169,12 @@ final class HttpAcquisition {
     private ApiRoute.Reply respond(List<LeaseReply> replies) {
         LeaseReply last = replies.get(replies.size() - 1);
         if (last.status() == LeaseStatus.HELD) {
+            List<LeasedLock> locks =
+                    replies.stream().flatMap(reply -> reply.locks().stream()).toList();
+            String ofGrant =
+                    new GrantWarnings(engine, settings.access(), call.subject()).of(last.session(), number, locks);
             return LeaseResponses.held(
-                    replies.stream().flatMap(reply -> reply.locks().stream()).toList(),
-                    last,
-                    resources.warning(),
-                    name -> OtherPool.warning(
-                            name, engine, other -> settings.access().maySee(call.subject(), other)));
+                    locks, last, LeaseResponses.both(LeaseResponses.both(resources.warning(), ofGrant), ttlWarning));
         } else if (last.status() == LeaseStatus.UNKNOWN) {
             // The client will retry at another node, so its traces on this node end here.
             settings.traces().onSessionEnded(last.session());

@@ -70,6 +70,7 @@ record LeaseLockHandlers(
                         ProblemType.BUSY,
                         ProblemType.OTHER_REQUEST,
                         ProblemType.REQUEST_OVER,
+                        ProblemType.AT_LIMIT,
                         ProblemType.TOO_MANY_LEASES,
                         ProblemType.TOO_MANY_POLLS)
                 .answer(HttpStatus.OK, "The lease holds the lock", LeaseModel.LeasedLock.class)

@@ -1,5 +1,6 @@
 package io.flomd.leaseapi;
 
+import io.flomd.admission.Verdict;
 import io.flomd.engine.EngineClock;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.ResourceName;
@@ -20,7 +21,6 @@ import io.flomd.web.LockFields;
 import io.flomd.web.ProblemType;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -32,6 +32,22 @@ record LeaseResponses(EngineClock clock) {
 
     static ApiProblem notReady() {
         return ApiProblem.of(ProblemType.NOT_READY, "the server is not currently accepting requests; try again");
+    }
+
+    static ApiProblem notAdmitted(Verdict verdict) {
+        if (verdict instanceof Verdict.Invalid invalid) {
+            return ApiProblem.parameter(invalid.parameter(), invalid.value() + "ms", invalid.allowed());
+        } else if (verdict instanceof Verdict.Denied denied) {
+            AcquireRequest lock = denied.lock();
+            return ApiProblem.of(
+                    ProblemType.DENIED,
+                    "an access rule denies " + lock.resource() + " in mode " + lock.mode()
+                            + (lock.options().priority() == 0 ? "" : ", or the priority")
+                            + (lock.options().group() == null ? "" : ", or the group"));
+        }
+        return verdict instanceof Verdict.Unsupported unsupported
+                ? ApiProblem.of(ProblemType.NOT_READY, unsupported.reason())
+                : shuttingDown();
     }
 
     static ApiProblem shuttingDown() {
@@ -72,13 +88,8 @@ record LeaseResponses(EngineClock clock) {
      * @param locks all locks of the request
      * @param reply status of the request
      * @param warning warning about the whole request, or null
-     * @param warnings returns the warning for one lock, or null if there is none
      */
-    static ApiRoute.Reply held(
-            List<LeasedLock> locks,
-            LeaseReply reply,
-            @Nullable String warning,
-            Function<ResourceName, @Nullable String> warnings) {
+    static ApiRoute.Reply held(List<LeasedLock> locks, LeaseReply reply, @Nullable String warning) {
         LeasedLock last = locks.get(locks.size() - 1);
         return ok(new LeaseModel.LeasedLock(
                 HELD,
@@ -88,19 +99,13 @@ record LeaseResponses(EngineClock clock) {
                 last.options().reason(),
                 LockFields.priority(last.options()),
                 millisOrNull(reply.leftMicros()),
-                both(
-                        warning,
-                        locks.stream()
-                                .map(lock -> warnings.apply(lock.name()))
-                                .filter(Objects::nonNull)
-                                .findFirst()
-                                .orElse(null)),
+                warning,
                 locks.size() == 1
                         ? null
                         : locks.stream().map(LeaseResponses::oneOfSeveral).toList()));
     }
 
-    private static @Nullable String both(@Nullable String warning, @Nullable String other) {
+    static @Nullable String both(@Nullable String warning, @Nullable String other) {
         if (warning == null) {
             return other;
         }
@@ -318,6 +323,11 @@ record LeaseResponses(EngineClock clock) {
     private static ApiProblem refused(Refusal refusal, @Nullable String details) {
         String reason = MeterNames.of(refusal);
         return switch (refusal.kind()) {
+            case AT_LIMIT ->
+                ApiProblem.because(
+                        ProblemType.AT_LIMIT,
+                        reason,
+                        describeRefusal(refusal) + "; a retry needs a higher request number");
             case NO_LEASE -> ApiProblem.because(ProblemType.TOO_MANY_LEASES, reason, describeLimit(refusal));
             case IMPOSSIBLE ->
                 ApiProblem.because(
@@ -337,6 +347,7 @@ record LeaseResponses(EngineClock clock) {
 
     private static String describeRefusal(Refusal refusal) {
         return switch (refusal) {
+            case SET_ASIDE -> "the lock is set aside for an earlier request for several locks";
             case TIMED_OUT -> "the request timed out in the queue";
             case REVOKED -> "an operator has removed the request from the queue";
             case REPLACED -> "a newer request in the same group replaced this one";

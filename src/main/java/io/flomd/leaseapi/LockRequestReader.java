@@ -1,15 +1,16 @@
 package io.flomd.leaseapi;
 
-import io.flomd.engine.LeaseBounds;
+import io.flomd.admission.Admission;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.Compound;
-import io.flomd.table.LockTimes;
+import io.flomd.table.LeaseKey;
 import io.flomd.table.Parent;
 import io.flomd.table.RequestPart;
+import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
 import io.flomd.web.ProblemType;
@@ -25,7 +26,7 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
         List<Parent> parents = takesOver || request.find(LeaseParameters.UNDER).isEmpty()
                 ? List.of()
                 : request.getAll(LeaseParameters.UNDER);
-        checkDisjoint(names);
+
         AcquireOptions options = new AcquireOptions(
                 request.find(LeaseParameters.PRIORITY).orElse(0L).intValue(),
                 request.find(LeaseParameters.GROUP).orElse(null),
@@ -45,26 +46,10 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
             Parent parent = parents.isEmpty() ? null : parents.get(i % parents.size());
             parts.add(RequestPart.of(lockOf(names.get(i)).with(options), parent));
         }
-        return AcquireRequest.of(new Compound(parts), first.mayWait(), null, options);
-    }
-
-    /** @throws ApiProblem if a lock is named twice or contains another one */
-    private static void checkDisjoint(List<ResourceName> names) {
-        for (int i = 0; i < names.size(); i++) {
-            for (int j = 0; j < names.size(); j++) {
-                if (i != j && names.get(j).isSameOrBelow(names.get(i))) {
-                    String outer = names.get(i).text();
-                    String inner = names.get(j).text();
-                    throw ApiProblem.of(
-                            ProblemType.BAD_PARAMETER,
-                            "resource",
-                            inner,
-                            outer.equals(inner)
-                                    ? "resource: '" + inner + "' is listed twice; specify it only once"
-                                    : "resource: '" + outer + "' contains '" + inner + "'; specify only '" + outer
-                                            + "'");
-                }
-            }
+        try {
+            return AcquireRequest.of(new Compound(parts), first.mayWait(), null, options);
+        } catch (IllegalArgumentException e) {
+            throw ApiProblem.of(ProblemType.BAD_PARAMETER, "resource", names.toString(), "resource: " + e.getMessage());
         }
     }
 
@@ -90,19 +75,12 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
         }
     }
 
-    LockTimes times(List<ResourceName> names) {
-        Duration keep = request.find(parameters.keep).orElse(Duration.ZERO);
-        Duration hold = request.find(parameters.hold).orElse(Duration.ZERO);
-        for (ResourceName name : names) {
-            String instead = LeaseBounds.allowedKeep(keep.toMillis(), hold.toMillis(), name);
-            if (instead != null) {
-                throw ApiProblem.parameter("keep", keep.toMillis() + "ms", instead);
-            }
-        }
-        return new LockTimes(micros(request.find(parameters.wait).orElse(Duration.ZERO)), micros(hold), micros(keep));
+    Admission.LeaseTerms terms(LeaseKey key, long number) {
+        return new Admission.LeaseTerms(
+                key, number, millis(parameters.wait), millis(parameters.hold), millis(parameters.keep));
     }
 
-    private static long micros(Duration time) {
-        return time.toNanos() / 1_000;
+    private long millis(ApiParameter<Duration> time) {
+        return request.find(time).orElse(Duration.ZERO).toMillis();
     }
 }

@@ -1,6 +1,7 @@
 package io.flomd.leaseapi;
 
 import io.flomd.engine.LockEngine;
+import io.flomd.resource.RequestNames;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseKey;
@@ -34,7 +35,7 @@ import reactor.core.publisher.Mono;
  */
 public final class SeveralLocks {
     /** Maximum number of locks per request; {@link #partNumber} reserves this many indexes. */
-    private static final int MAX_LOCKS = 16;
+    private static final int MAX_LOCKS = RequestNames.MAX_LOCKS;
     /**
      * Maximum number of attempts to acquire all locks of a request. The number is small so that the lease can remember
      * the outcome of each lock in each attempt.

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a new connection is accepted. It checks the connection limits, performs the TLS handshake if TLS is
  * enabled, and opens a session in the engine. It then replaces itself in the pipeline with a {@link FlomConnection}, or
- * with a {@link ShutdownOnlyConnection} while the server is draining.
+ * with a {@link LateConnection} while the server is draining.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is not needed
 final class AdmissionHandler extends ChannelInboundHandlerAdapter {
@@ -157,10 +157,20 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         SourceLimits.Permit entered = Objects.requireNonNull(permit, "the connection has not been admitted");
         if (server.isDraining()) {
             Runnable reject = () -> reject(ctx, info, Rejection.DRAINING, "the server is shutting down");
+            Runnable accept = () -> serve(ctx, info, identity, answers, entered);
             ctx.pipeline()
-                    .replace(this, ctx.name(), new ShutdownOnlyConnection(server, info, identity, entered, reject));
-            return;
+                    .replace(this, ctx.name(), new LateConnection(server, info, identity, entered, reject, accept));
+        } else {
+            serve(ctx, info, identity, answers, entered);
         }
+    }
+
+    private void serve(
+            ChannelHandlerContext ctx,
+            SessionInfo info,
+            ClientIdentity identity,
+            LockAnswers answers,
+            SourceLimits.Permit entered) {
         FlomConnection connection = new FlomConnection(server, ctx.channel(), info, entered);
         EventLoop loop = ctx.channel().eventLoop();
         EffectInbox inbox = new EffectInbox(loop, loop::inEventLoop, connection::onEffects);
@@ -170,7 +180,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         server.sessions.add(session.id());
-        ctx.pipeline().replace(this, ctx.name(), connection);
+        ctx.pipeline().replace(ctx.name(), ctx.name(), connection);
         connection.begin(new Conversation(server.conversations, answers, info, identity, connection, inbox, session));
         ctx.fireChannelActive();
     }

@@ -10,12 +10,10 @@ import io.flomd.table.AcquireRequest;
 import io.flomd.table.Compound;
 import io.flomd.table.Parent;
 import io.flomd.table.RequestPart;
-import io.flomd.text.TimeWithUnit;
 import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.FlomMessage.LockRequest;
 import io.flomd.wire.LeaseRequestAttributes;
 import io.flomd.wire.OptionAttributes;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,39 +40,6 @@ record RequestValidator(LeaseBounds bounds) {
 
     static @Nullable String checkNumber(long request) {
         return request > 0 ? null : error("request", request, "1 to " + Long.MAX_VALUE);
-    }
-
-    @Nullable
-    String checkLeaseLock(LockRequest request, LeaseRequestAttributes attributes, ResourceName name) {
-        String lockError = checkLock(request, name);
-        if (lockError != null) {
-            return lockError;
-        }
-        List<AcquireRequest> locks = read(request, name).locks();
-        if (locks.stream().anyMatch(lock -> lock.mayWait() && !lock.mayCreate())) {
-            return "wait=1 with create=0 is not allowed: a lease cannot wait for another client to create a resource";
-        }
-        String timeError = checkDuration("limit", attributes.limitMillis());
-        if (timeError == null) {
-            timeError = checkDuration("hold", attributes.holdMillis());
-        }
-        for (AcquireRequest lock : locks) {
-            timeError = timeError == null ? checkKeep(attributes, lock.resource()) : timeError;
-        }
-        return timeError;
-    }
-
-    private @Nullable String checkKeep(LeaseRequestAttributes attributes, ResourceName name) {
-        long keep = attributes.keepMillis();
-        String instead = LeaseBounds.allowedKeep(keep, attributes.holdMillis(), name);
-        return instead == null ? checkDuration("keep", keep) : error("keep", keep, instead);
-    }
-
-    private @Nullable String checkDuration(String attribute, long millis) {
-        long max = bounds.maxHold().toMillis();
-        return millis >= 0 && millis <= max
-                ? null
-                : error(attribute, millis, "0 to " + max + " ms (flom.lease.max-hold is " + TimeWithUnit.of(max) + ")");
     }
 
     static String error(String attribute, long value, String allowed) {

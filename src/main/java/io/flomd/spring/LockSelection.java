@@ -161,7 +161,9 @@ final class LockSelection {
             used.add(add(client.acquire(asked), asked));
             return used;
         } catch (LockNotAcquiredException e) {
-            if (method.onBusy == Locked.OnBusy.THROW || (reportsDeadlock && e instanceof DeadlockException)) {
+            if (method.onBusy == Locked.OnBusy.THROW
+                    || !e.isConflict()
+                    || (reportsDeadlock && e instanceof DeadlockException)) {
                 throw e;
             }
             ObservedClient.requireBusy(e);

@@ -233,7 +233,8 @@ final class LockedMethod {
                 new MethodBasedEvaluationContext(root, method, arguments, PARAMETER_NAMES);
         context.setTypeConverter(LockedName.CONVERTER);
         context.setBeanResolver(new BeanFactoryResolver(beans));
-        return request(names.stream().map(name -> name.evaluate(context)).toList());
+        return request(
+                names.stream().flatMap(name -> name.evaluate(context).stream()).toList());
     }
 
     @Nullable

@@ -34,6 +34,9 @@ final class LockedName {
     private static final TemplateParserContext BRACES = new TemplateParserContext();
     static final TypeConverter CONVERTER = new StandardTypeConverter(new Conversion());
 
+    /** Maximum length of a second name. A longer one might not fit into the request. */
+    private static final int MAX_COMMON_BYTES = 500;
+
     private final String template;
     private final List<Expression> parts;
 
@@ -68,15 +71,16 @@ final class LockedName {
                 return null;
             }
         }
-        return evaluate(new StandardEvaluationContext());
+        return evaluate(new StandardEvaluationContext()).get(0);
     }
 
     /**
-     * Evaluates the template for one call.
+     * Evaluates the template for one call. The first name is the one that all releases of the starter lock. If other
+     * clients map the same text to a different name, for example because it has a percent sign, that name follows.
      *
      * @throws IllegalArgumentException if an expression fails, or its value is null or empty
      */
-    ResourceName evaluate(EvaluationContext context) {
+    List<ResourceName> evaluate(EvaluationContext context) {
         boolean isPath = template.startsWith("/");
         List<String> levels = new ArrayList<>(List.of(""));
         for (Expression part : parts) {
@@ -88,7 +92,12 @@ final class LockedName {
             levels.addAll(pieces.subList(1, pieces.size()));
         }
         // A path starts with a slash, so drop the empty first level.
-        return isPath ? TextName.path(levels.subList(1, levels.size())) : TextName.of(levels.get(0));
+        ResourceName own = isPath ? TextName.path(levels.subList(1, levels.size())) : TextName.of(levels.get(0));
+        ResourceName common = TextName.of(String.join("/", levels));
+        boolean addsLevels = levels.stream().anyMatch(level -> level.contains("/"));
+        return common.equals(own) || addsLevels || common.bytesAsText().length() > MAX_COMMON_BYTES
+                ? List.of(own)
+                : List.of(own, common);
     }
 
     private String text(Expression part, EvaluationContext context) {

@@ -218,7 +218,10 @@ final class AcquireHandler {
             return Refusal.IMPOSSIBLE;
         }
         if (!resource.isGrantable(claim, table.context) && !Upgrades.isGrantable(claim, table.context)) {
-            return mayWait ? enqueue(claim, immediate) : Refusal.BUSY;
+            if (mayWait) {
+                return enqueue(claim, immediate);
+            }
+            return table.provisionalLocks.areOnlyBlockersOf(claim) ? Refusal.SET_ASIDE : Refusal.BUSY;
         }
         resource.grant(claim, immediate, table.context);
         if (claim.options.priority() > 0 && (compound == null || !claim.options.takesOver())) {

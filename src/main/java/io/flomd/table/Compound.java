@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.resource.RequestNames;
 import io.flomd.resource.ResourceName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +17,7 @@ import java.util.TreeSet;
  * @param downgrades whether the request of a connection only weakens the modes of locks that the connection holds
  */
 public record Compound(List<RequestPart> parts, List<Long> beside, boolean downgrades) {
-    public static final int MAX_PARTS = 16;
+    public static final int MAX_PARTS = RequestNames.MAX_LOCKS;
     public static final int MAX_BESIDE = 64;
 
     /**
@@ -35,7 +36,8 @@ public record Compound(List<RequestPart> parts, List<Long> beside, boolean downg
         sorted.sort(Comparator.comparing(RequestPart::resource, ResourceName.ACQUISITION_ORDER));
         for (int i = 0; i < sorted.size(); i++) {
             if (i > 0) {
-                requireSeparate(sorted.get(i - 1).resource(), sorted.get(i).resource());
+                RequestNames.requireSeparate(
+                        sorted.get(i - 1).resource(), sorted.get(i).resource());
             }
             if (sorted.get(i).parent() != null && !beside.isEmpty()) {
                 throw new IllegalArgumentException("a request cannot run both under a lock and beside one");
@@ -47,13 +49,5 @@ public record Compound(List<RequestPart> parts, List<Long> beside, boolean downg
 
     public Compound(List<RequestPart> parts) {
         this(parts, List.of(), false);
-    }
-
-    private static void requireSeparate(ResourceName outer, ResourceName inner) {
-        if (outer.equals(inner)) {
-            throw new IllegalArgumentException("'" + inner + "' is named twice; name it once");
-        } else if (inner.isSameOrBelow(outer)) {
-            throw new IllegalArgumentException("'" + outer + "' contains '" + inner + "'; name only '" + outer + "'");
-        }
     }
 }

@@ -44,6 +44,7 @@ final class CompoundRequest implements Groups.Member {
     @Nullable
     String outermostWaiting;
 
+    /** How often the request has stepped back or {@linkplain ProvisionalLocks missed a turn}. */
     int stepsBack;
 
     /**
@@ -141,6 +142,11 @@ final class CompoundRequest implements Groups.Member {
 
     List<Long> beside() {
         return Objects.requireNonNull(request.compound()).beside();
+    }
+
+    /** See {@link CompoundRequests#childBlocks}. */
+    boolean isBlockedByChild(Claim upgrade, List<Claim> own) {
+        return all.childBlocks(upgrade, own);
     }
 
     boolean isIncomplete() {

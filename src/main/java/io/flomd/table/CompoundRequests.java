@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.table.CompoundRequest.Part;
 import io.flomd.table.CompoundRequest.State;
+import io.flomd.table.collection.Items;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -13,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Drives {@linkplain CompoundRequest compound requests}, which give a client several locks or none.
  *
  * <p><b>Acquisition.</b> {@link CompoundCheck} first validates all parts. The request then acquires them one at a time
- * through {@link AcquireHandler}, in {@link io.flomd.resource.ResourceName#ACQUISITION_ORDER}. Because all compound
- * requests use the same order, they do not deadlock with each other over their requested names. The client receives one
- * {@link LockEffect.AllGranted} after the last part. If any part is refused, the others are released.
+ * through {@link AcquireHandler}. {@link ProvisionalLocks} decides in which order, and which of them it holds while it
+ * waits. The client receives one {@link LockEffect.AllGranted} after the last part. If any part is refused, the others
+ * are released.
  *
  * <p><b>Stepping back.</b> The client does not know about its locks until it has all of them, so an incomplete request
  * can release them and start again. It does so for a waiter with a higher priority, to break a deadlock, and when one
@@ -51,6 +52,15 @@ final class CompoundRequests {
 
     CompoundRequests(LockTable table) {
         this.table = table;
+    }
+
+    boolean hasIncomplete() {
+        return incomplete > 0;
+    }
+
+    /** Whether a child of one of these locks conflicts with their upgrade. */
+    boolean childBlocks(Claim upgrade, List<Claim> own) {
+        return Items.any(own, parent -> table.families.hasChildThatBlocks(parent, upgrade));
     }
 
     boolean hasOverdueWork() {
@@ -128,10 +138,12 @@ final class CompoundRequests {
     private int advance(CompoundRequest compound) {
         int work = 0;
         while (compound.state == State.ACQUIRING && !compound.isWaiting()) {
-            Part next = compound.nextPart();
+            Part next = table.provisionalLocks.nextPart(compound);
             if (next == null) {
                 complete(compound);
             } else {
+                boolean hadTurn = compound.isAnswered;
+                table.provisionalLocks.makeWayFor(compound, next);
                 table.acquireHandler.acquire(
                         compound.session,
                         compound.number,
@@ -140,6 +152,9 @@ final class CompoundRequests {
                 Claim waiter = compound.waiter();
                 int passed = waiter != null && waiter.hasPriority() ? waiter.attachment.resource.waiterCount() : 0;
                 work += 1 + passed / WAITERS_PER_STEP;
+                if (compound.state == State.ACQUIRING && compound.isWaiting()) {
+                    table.provisionalLocks.onWaiting(compound, next, hadTurn);
+                }
             }
         }
         if (!compound.mustStepBack) {
@@ -183,7 +198,10 @@ final class CompoundRequests {
 
     void onEnded(CompoundRequest compound, Part part, Claim claim, RequestOutcome outcome) {
         table.context.upgrades.remove(claim);
-        if (compound.state == State.ACQUIRING || (compound.state == State.STEPPING_BACK && outcome.refusal() != null)) {
+        // A request that has only given up a provisional lock keeps waiting.
+        boolean wasWaiting = claim.token == 0;
+        if ((compound.state == State.ACQUIRING && wasWaiting)
+                || (compound.state == State.STEPPING_BACK && outcome.refusal() != null)) {
             end(compound, outcome);
         } else if (compound.state == State.HELD) {
             table.families.unlink(compound, part);

@@ -171,6 +171,11 @@ final class EndedRequests {
         return outcome.status() == LeaseStatus.KEPT ? RequestOutcome.kept(keptUntilMicros[index]) : outcome;
     }
 
+    /** Reduces the keep times that are reported for released locks. */
+    void shortenKeepTimes(long micros) {
+        Arrays.setAll(keptUntilMicros, i -> Math.max(0, keptUntilMicros[i] - micros));
+    }
+
     void write(SnapshotWriter out) {
         out.writeLong(forgotten);
         out.writeInt(size);

@@ -5,6 +5,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.CompoundRequest.Part;
 import io.flomd.table.CompoundRequest.State;
+import io.flomd.table.collection.Items;
 import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +37,14 @@ final class Families {
 
     /** A child lock that is waiting or held. */
     private record Child(CompoundRequest request, Part part) {
+        boolean blocks(Claim upgrade) {
+            ResourceName name = part.requested.resource();
+            return request.state != State.ENDED
+                    && !Objects.equals(request.task, upgrade.task)
+                    && !part.requested.mode().isCompatibleWith(upgrade.mode)
+                    && (name.isSameOrBelow(upgrade.name) || upgrade.name.isSameOrBelow(name));
+        }
+
         boolean isRunning() {
             return request.state == State.HELD;
         }
@@ -119,13 +128,18 @@ final class Families {
     @Nullable
     String whyNotCovered(RequestPart part) {
         Parent named = part.parent();
-        if (named == null || parentOf(part) != null) {
+        Claim covering = parentOf(part);
+        if (named == null) {
             return null;
+        } else if (covering != null) {
+            return isUpgraded(covering, part)
+                    ? "the lock on '" + covering.name + "' does not cover the request while its holder has upgraded it"
+                    : null;
         }
         List<Claim> candidates = candidates(part);
         if (candidates.isEmpty()) {
             return named.isOptional()
-                    ? null
+                    ? whyNotOrdinary(part, named.lease())
                     : "the " + (named.lease() == null ? "token" : "key") + " does not hold '" + part.resource()
                             + "' or a path above it";
         }
@@ -133,6 +147,53 @@ final class Families {
         return "the lock on '" + parent.name + "' has "
                 + describe(parent.name, parent.mode, units(parent), parent.element) + ", which does not cover "
                 + describe(part.resource(), part.mode(), part.quantity(), part.element());
+    }
+
+    /** Whether the part conflicts with a lock other than its parent, which can only be an upgrade of that parent. */
+    private boolean isUpgraded(Claim parent, RequestPart part) {
+        Resource resource = parent.attachment.resource;
+        return table.state.level >= LockTable.LEVEL_5
+                && parent.name.type().hasModes()
+                && !resource.fitsWithout(List.of(parent), probe(resource, part));
+    }
+
+    private Claim probe(Resource resource, RequestPart part) {
+        return table.acquireHandler.probe(
+                resource, new AcquireRequest(part.resource(), part.mode(), 0, false, false, 0));
+    }
+
+    /** Returns why a part that its optional parent lease does not cover cannot become an ordinary lock, or null. */
+    private @Nullable String whyNotOrdinary(RequestPart part, @Nullable LeaseKey key) {
+        Lease lease = key == null || table.state.level < LockTable.LEVEL_5 ? null : table.leases.find(key);
+        if (key == null || lease == null) {
+            return null;
+        }
+        // A lease that still has an intact lock may belong to a long-running program, which outlives a revocation.
+        if (!Items.any(lease.requests.values(), request -> request.status() == LeaseStatus.HELD)
+                && Items.any(table.leases.views.lost(key), lost -> lost.status() == LeaseStatus.REVOKED)) {
+            return "the key does not hold its locks any more, because an operator has revoked them";
+        }
+        Attachment attachment = lease.session.attachments().get(part.resource().resource());
+        if (attachment != null) {
+            for (Claim holder : attachment.holders) {
+                if (canBeParent(holder) && holder.blocks(probe(attachment.resource, part))) {
+                    return "the key's lock on '" + holder.name + "' blocks the request, but does not cover it";
+                }
+            }
+        }
+        return null;
+    }
+
+    boolean namesEndedLease(Part part) {
+        Parent named = part.requested.parent();
+        LeaseKey key = named == null || part.isChild() ? null : named.lease();
+        return key != null && table.leases.find(key) == null;
+    }
+
+    /** Whether a waiting or running child of the lock belongs to another task and conflicts with the lock's upgrade. */
+    boolean hasChildThatBlocks(Claim parent, Claim upgrade) {
+        Family family = table.state.level < LockTable.LEVEL_5 ? null : byParent.get(parent.token);
+        return family != null && Items.any(family.children.values(), child -> child.blocks(upgrade));
     }
 
     private static String describe(ResourceName name, LockMode mode, int quantity, @Nullable String element) {
@@ -316,6 +377,10 @@ final class Families {
         if (family != null) {
             family.children.remove(key(compound, part));
             table.defer(() -> cleanUp(family));
+            Resource resource = family.parent.attachment.resource;
+            if (table.state.level >= LockTable.LEVEL_5 && table.context.upgrades.areWaitingFor(resource)) {
+                table.serveLater(resource);
+            }
         }
     }
 

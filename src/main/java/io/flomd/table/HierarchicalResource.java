@@ -71,6 +71,15 @@ final class HierarchicalResource extends Resource {
     }
 
     @Override
+    Iterable<Claim> holdersOf(ResourceName held) {
+        PathNode node = root;
+        for (PathLevels levels = new PathLevels(held); node != null && levels.hasNext(); ) {
+            node = node.existingChild(levels.next());
+        }
+        return node == null ? List.of() : node.holders();
+    }
+
+    @Override
     boolean fitsWithout(List<Claim> ignored, Claim claim) {
         ignored.forEach(holder -> holder.path().uncount(holder.mode));
         PathNode node = root;

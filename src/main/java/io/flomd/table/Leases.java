@@ -315,6 +315,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     void countOutage(long micros) {
         deadlines.shortenKeepTimes(micros, now());
         for (Lease lease : byId.values()) {
+            lease.ended.shortenKeepTimes(micros);
             for (Lease.Request request : lease.requests.values()) {
                 request.keptUntilMicros = Math.max(0, request.keptUntilMicros - micros);
             }

@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.collection.Items;
 import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -93,8 +94,14 @@ public final class LockTable {
     /** First level with {@linkplain Compound compound} requests, downgrades and inherited priorities. */
     public static final int LEVEL_4 = 4;
 
-    /** First level at which a cluster keeps the locks of a lost node for a grace period. */
+    /**
+     * First level at which a cluster keeps the locks of a lost node for a grace period, and at which a waiting compound
+     * request leaves its free locks to others.
+     */
     public static final int LEVEL_5 = 5;
+
+    /** Number of turns that a compound request misses before it holds some locks while it waits for the others. */
+    public static final int MAX_MISSED_TURNS = 3;
 
     /**
      * Maximum number of times that an incomplete compound request must release the locks that it has acquired so far,
@@ -132,6 +139,7 @@ public final class LockTable {
     final AcquireHandler acquireHandler = new AcquireHandler(this);
     final SessionCleanup sessionCleanup = new SessionCleanup(this);
     final CompoundRequests compounds = new CompoundRequests(this);
+    final ProvisionalLocks provisionalLocks = new ProvisionalLocks(this);
     final Families families = new Families(this);
     final Groups groups = new Groups(this);
     final Downgrades downgrades = new Downgrades(this);
@@ -452,6 +460,37 @@ public final class LockTable {
      */
     public WaitStatus checkWait(SessionId session, ResourceName resource, long request) {
         return DeadlockSearch.checkWait(this, session, resource, request);
+    }
+
+    /**
+     * Returns the first name whose oldest lock belongs to another session, or null. Locks on paths above and below a
+     * name do not count.
+     */
+    public @Nullable ResourceName firstHeld(List<ResourceName> names, SessionId own) {
+        for (ResourceName name : names) {
+            Resource resource = resources.get(name.resource());
+            Iterator<Claim> holders = (resource == null ? List.<Claim>of() : resource.holdersOf(name)).iterator();
+            if (holders.hasNext() && !holders.next().session().equals(own)) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    /** Whether a request of the lease runs under another lock. */
+    public boolean hasChildLock(LeaseKey key) {
+        Lease lease = leases.find(key);
+        return lease != null
+                && Items.any(
+                        lease.session.compounds(),
+                        compound -> Items.any(compound.parts, CompoundRequest.Part::isChild));
+    }
+
+    /** Whether the request names a lease as its optional parent, and that lease is not open. */
+    public boolean namesEndedLease(SessionId id, long request) {
+        Session session = sessions.get(id);
+        CompoundRequest compound = session == null ? null : session.compound(request);
+        return compound != null && Items.any(compound.parts, families::namesEndedLease);
     }
 
     public TableCounts counts() {

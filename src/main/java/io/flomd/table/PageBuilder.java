@@ -90,7 +90,7 @@ final class PageBuilder {
     private NavigableSet<ResourceName> existing() {
         ResourceName asked = query.name();
         if (asked != null) {
-            return table.resources.contains(asked.resource()) ? only(asked.resource()) : NO_NAMES;
+            return table.resources.contains(asked.resource()) ? withChildren(asked.resource()) : NO_NAMES;
         } else if (query.session() == null) {
             return table.resources.names();
         }
@@ -100,6 +100,23 @@ final class PageBuilder {
                 if (!attachment.isIdle()) {
                     names.add(attachment.resource.name);
                 }
+            }
+        }
+        return names;
+    }
+
+    /** Returns the resource and, if the query wants them, the internal resources of its child locks. */
+    private NavigableSet<ResourceName> withChildren(ResourceName resource) {
+        NavigableSet<ResourceName> names = only(resource);
+        if (query.withChildren()) {
+            // The internal names differ only in their tokens, which begin with the digits 1 to 9.
+            ResourceName first = resource.under(resource, 0);
+            String prefix = first.bytesAsText().substring(0, first.bytesAsText().length() - 1);
+            for (ResourceName name : table.resources.names().subSet(first, ResourceName.ofPath(prefix + ':'))) {
+                if (names.size() > LockTable.MAX_CHILDREN) {
+                    break;
+                }
+                names.add(name);
             }
         }
         return names;
@@ -160,7 +177,9 @@ final class PageBuilder {
         List<LockView.Holder> holders =
                 holdersAreDone ? List.of() : scanHolders(resource, own, numberIn(from, Kind.HOLDER));
         List<LockView.Waiter> waiters = scanWaiters(resource, own, numberIn(from, Kind.WAITER));
-        if (from == null || !holders.isEmpty() || !waiters.isEmpty()) {
+        ResourceName asked = query.name();
+        boolean isOfChildren = asked != null && !asked.resource().equals(resource.name);
+        if ((from == null && !isOfChildren) || !holders.isEmpty() || !waiters.isEmpty()) {
             resources.add(new LockView.Resource(
                     resource.name, resource.name.type(), resource.lifespanMillis, holders, waiters));
         }
@@ -176,7 +195,7 @@ final class PageBuilder {
             if (!count(resource.name, Kind.HOLDER, claim.token, claim.name)) {
                 break;
             }
-            if (canConflict(claim.name)) {
+            if (isSelected(claim)) {
                 holders.add(holder(claim));
             }
         }
@@ -193,7 +212,7 @@ final class PageBuilder {
             if (!count(resource.name, Kind.WAITER, claim.order, claim.name)) {
                 break;
             }
-            if (canConflict(claim.name)) {
+            if (isSelected(claim)) {
                 waiters.add(waiter(claim));
             }
         }
@@ -248,6 +267,12 @@ final class PageBuilder {
     private boolean canConflict(ResourceName name) {
         ResourceName asked = query.name();
         return asked == null || name.isSameOrBelow(asked) || asked.isSameOrBelow(name);
+    }
+
+    private boolean isSelected(Claim claim) {
+        RequestView request = query.withChildren() ? RequestView.of(table.families, claim) : null;
+        return canConflict(claim.name)
+                || (request != null && canConflict(request.part(claim.name).name()));
     }
 
     private void add(CreationWait wait) {

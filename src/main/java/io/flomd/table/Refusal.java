@@ -21,13 +21,13 @@ public enum Refusal {
     FORMAT_TOO_LONG(Kind.BAD_NAME),
     PATH_TOO_DEEP(Kind.BAD_NAME, TableLimit.PATH_LEVELS),
     ELEMENT_TOO_LONG(Kind.BAD_NAME),
-    TOO_MANY_RESOURCES(Kind.BUSY, TableLimit.RESOURCES),
+    TOO_MANY_RESOURCES(Kind.AT_LIMIT, TableLimit.RESOURCES),
     /** Too many resources were created from the client's {@linkplain SessionInfo#source() source}. */
-    TOO_MANY_RESOURCES_OF_SOURCE(Kind.BUSY, TableLimit.RESOURCES_PER_SOURCE),
-    TOO_MANY_WAITERS(Kind.BUSY, TableLimit.WAITERS_PER_RESOURCE),
-    TOO_MANY_LOCKS(Kind.BUSY, TableLimit.LOCKS_PER_SESSION),
+    TOO_MANY_RESOURCES_OF_SOURCE(Kind.AT_LIMIT, TableLimit.RESOURCES_PER_SOURCE),
+    TOO_MANY_WAITERS(Kind.AT_LIMIT, TableLimit.WAITERS_PER_RESOURCE),
+    TOO_MANY_LOCKS(Kind.AT_LIMIT, TableLimit.LOCKS_PER_SESSION),
     /** The table has no memory left for the request. */
-    TABLE_FULL(Kind.BUSY, TableLimit.TABLE_BYTES),
+    TABLE_FULL(Kind.AT_LIMIT, TableLimit.TABLE_BYTES),
     TOO_MANY_LEASES(Kind.NO_LEASE, TableLimit.LEASES),
     /** Too many leases were opened from the client's {@linkplain SessionInfo#source() source}. */
     TOO_MANY_LEASES_OF_SOURCE(Kind.NO_LEASE, TableLimit.LEASES_PER_SOURCE),
@@ -47,16 +47,20 @@ public enum Refusal {
      */
     NOT_COVERED(Kind.IMPOSSIBLE),
     /** The parent has {@link LockTable#MAX_CHILDREN} children. */
-    TOO_MANY_CHILDREN(Kind.BUSY),
+    TOO_MANY_CHILDREN(Kind.AT_LIMIT),
     /** {@link LockTable#MAX_UPGRADES} upgrade requests are already waiting for the resource. */
-    TOO_MANY_UPGRADES(Kind.BUSY),
+    TOO_MANY_UPGRADES(Kind.AT_LIMIT),
     /** The parent lock was released, has expired or was revoked. */
-    PARENT_ENDED(Kind.WAIT_ENDED);
+    PARENT_ENDED(Kind.WAIT_ENDED),
+    /** No client holds the lock, but it is set aside for a request that waits for other locks. */
+    SET_ASIDE(Kind.BUSY);
 
     /** Meaning of a refusal for the client. */
     public enum Kind {
-        /** The request may succeed later. */
+        /** The request conflicts with another one, and may succeed later. */
         BUSY,
+        /** The table is at a limit. The lock itself may be free. */
+        AT_LIMIT,
         ABSENT,
         /** The request can never succeed. */
         IMPOSSIBLE,

@@ -161,6 +161,11 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         throw new IllegalStateException(name + " has no modes");
     }
 
+    /** Returns the locks on exactly this name, oldest first. */
+    Iterable<Claim> holdersOf(ResourceName held) {
+        return holders;
+    }
+
     /** Returns the lock with this token, or null. */
     final @Nullable Claim holder(long token) {
         Iterator<Claim> from = holders.after(token - 1, holder -> holder.token).iterator();

@@ -3,6 +3,7 @@ package io.flomd.table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,8 @@ final class Upgrades {
         List<Claim> own = ownLocks(claim);
         return !own.isEmpty()
                 && claim.attachment.resource.fitsWithout(own, claim)
-                && barrierOf(claim, own, context) == null;
+                && barrierOf(claim, own, context) == null
+                && !Objects.requireNonNull(claim.compound()).isBlockedByChild(claim, own);
     }
 
     /**
@@ -84,6 +86,10 @@ final class Upgrades {
     boolean isFull(Claim claim) {
         NavigableMap<Long, Claim> ofResource = waiters.get(claim.attachment.resource.order);
         return ofResource != null && ofResource.size() >= LockTable.MAX_UPGRADES && namesLocks(claim.compound());
+    }
+
+    boolean areWaitingFor(Resource resource) {
+        return waiters.containsKey(resource.order);
     }
 
     static boolean namesLocks(@Nullable CompoundRequest compound) {

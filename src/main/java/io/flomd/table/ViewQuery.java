@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param after position after which the page begins; null for the first page
  * @param limit maximum size of a page, 1 or more: each resource, holder and waiter counts 1, plus 1 for each
  *     {@value #NAME_BYTES} bytes of its name
+ * @param withChildren whether a name also selects the locks that were requested by it and run under another lock
  */
 public record ViewQuery(
         Part part,
@@ -21,7 +22,8 @@ public record ViewQuery(
         String prefix,
         @Nullable SessionId session,
         @Nullable ViewCursor after,
-        int limit) {
+        int limit,
+        boolean withChildren) {
     public static final int NAME_BYTES = 128;
 
     public enum Part {
@@ -43,29 +45,34 @@ public record ViewQuery(
     }
 
     public static ViewQuery all(int limit) {
-        return new ViewQuery(Part.EVERYTHING, null, "", null, null, limit);
+        return new ViewQuery(Part.EVERYTHING, null, "", null, null, limit, false);
     }
 
     /** Selects one resource. If the name is a path, selects that path with its ancestors and descendants. */
     public static ViewQuery ofName(ResourceName name, int limit) {
-        return new ViewQuery(Part.EVERYTHING, name, "", null, null, limit);
+        return new ViewQuery(Part.EVERYTHING, name, "", null, null, limit, false);
+    }
+
+    /** Like {@link #ofName}, but also selects child locks by the names that their clients requested. */
+    public static ViewQuery ofRequestedName(ResourceName name, int limit) {
+        return new ViewQuery(Part.EVERYTHING, name, "", null, null, limit, true);
     }
 
     public static ViewQuery ofPrefix(String prefix, int limit) {
-        return new ViewQuery(Part.EVERYTHING, null, prefix, null, null, limit);
+        return new ViewQuery(Part.EVERYTHING, null, prefix, null, null, limit, false);
     }
 
     public static ViewQuery ofSession(SessionId session, int limit) {
-        return new ViewQuery(Part.EVERYTHING, null, "", session, null, limit);
+        return new ViewQuery(Part.EVERYTHING, null, "", session, null, limit, false);
     }
 
     /** Returns a query for the first page of only the given part. */
     public ViewQuery only(Part wanted) {
-        return new ViewQuery(wanted, name, prefix, session, null, limit);
+        return new ViewQuery(wanted, name, prefix, session, null, limit, withChildren);
     }
 
     public ViewQuery after(ViewCursor place) {
-        return new ViewQuery(part, name, prefix, session, place, limit);
+        return new ViewQuery(part, name, prefix, session, place, limit, withChildren);
     }
 
     /**

@@ -26,6 +26,7 @@ public enum ProblemType {
     REQUEST_OVER(
             HttpStatus.GONE,
             "The lock with this request number was released or lost; a new request needs a new number"),
+    AT_LIMIT(HttpStatus.TOO_MANY_REQUESTS, "The lock table is at a limit; the lock itself may be free"),
     TOO_MANY_LEASES(HttpStatus.TOO_MANY_REQUESTS, "Too many leases are open, in total or from this address"),
     TOO_MANY_WRONG_TOKENS(HttpStatus.TOO_MANY_REQUESTS, "Too many wrong tokens came from this address"),
     FAULT(HttpStatus.INTERNAL_SERVER_ERROR, "An internal error occurred; see the server's log"),

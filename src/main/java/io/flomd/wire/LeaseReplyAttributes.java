@@ -52,6 +52,15 @@ public record LeaseReplyAttributes(
     /** Refused because a value is not allowed. The request had no effect. */
     public static final String BAD_VALUE = "bad-value";
 
+    /** The beginning of the reason for a refusal at a limit of the lock table. */
+    public static final String LIMIT_PREFIX = "the limit flom.locking.";
+
+    /** The reason for refusing a lock that no client has received yet. */
+    public static final String SET_ASIDE = "it is set aside for an earlier request for several locks";
+
+    /** The reason in the answer about detached locks if one of them runs under another lock. */
+    public static final String NESTED = "reservations cannot be nested";
+
     /** Announces, as {@code leftMillis}, for how long the server keeps the locks of a silent connection. */
     public static final String SESSION = "session";
 }

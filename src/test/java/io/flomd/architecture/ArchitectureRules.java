@@ -34,12 +34,24 @@ public final class ArchitectureRules {
             Map.entry("wire", Set.of("resource", "text")),
             Map.entry("engine", Set.of("resource", "table", "text")),
             Map.entry(
-                    "server", Set.of("resource", "table", "wire", "engine", "observability", "tls", "access", "text")),
+                    "server",
+                    Set.of(
+                            "resource",
+                            "table",
+                            "wire",
+                            "engine",
+                            "observability",
+                            "tls",
+                            "access",
+                            "admission",
+                            "text")),
             Map.entry("discovery", Set.of("wire", "observability", "client")),
             Map.entry("cluster", Set.of("resource", "table", "engine", "text")),
             Map.entry("journal", Set.of("resource", "table", "engine")),
             Map.entry("web", Set.of("resource", "table", "observability", "access", "text")),
-            Map.entry("leaseapi", Set.of("resource", "table", "engine", "observability", "access", "web", "text")),
+            Map.entry(
+                    "leaseapi",
+                    Set.of("resource", "table", "engine", "observability", "access", "admission", "web", "text")),
             Map.entry(
                     "admin",
                     Set.of(
@@ -57,6 +69,7 @@ public final class ArchitectureRules {
             Map.entry("client", Set.of("resource", "wire", "tls", "http", "json", "text")),
             Map.entry("tls", Set.of("resource", "text")),
             Map.entry("access", Set.of("resource", "table")),
+            Map.entry("admission", Set.of("access", "engine", "resource", "table", "text")),
             Map.entry("flomconf", Set.of("resource", "text")),
             Map.entry("signal", Set.of()),
             Map.entry("spring", Set.of("client", "resource", "tls", "wire")),
@@ -99,6 +112,7 @@ public final class ArchitectureRules {
             Map.entry("http", Set.of("java..", "javax..")),
             Map.entry("json", Set.of("java..")),
             Map.entry("access", Set.of("java..", "io.netty.util")),
+            Map.entry("admission", Set.of("java..", "org.slf4j")),
             Map.entry("flomconf", Set.of("java..")),
             Map.entry("journal", Set.of("java..", "org.slf4j")),
             Map.entry("signal", Set.of("java..")),

@@ -1,6 +1,7 @@
 package io.flomd.cli;
 
 import io.flomd.fuzz.FuzzHarness;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -24,7 +25,7 @@ class CommandLineFuzzTest extends FuzzHarness {
             boolean dashes = first > 0 && args[first - 1].equals("--");
             String word = options.words().isEmpty() ? "" : options.words().get(0);
             require(dashes || word.length() < 2 || !word.startsWith("-"), "the command is no option");
-            OptionRules.check(options);
+            OptionRules.check(options, new Output(OutputStream.nullOutputStream(), OutputStream.nullOutputStream()));
         } catch (CommandFailure e) {
             require(!e.getMessage().isBlank(), "a refusal says why");
         }

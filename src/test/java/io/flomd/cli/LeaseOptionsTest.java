@@ -33,7 +33,7 @@ class LeaseOptionsTest {
                 new Output(java.io.OutputStream.nullOutputStream(), java.io.OutputStream.nullOutputStream()),
                 false);
         CommandLine line = CommandLine.parse(args.split(" "));
-        return new SettingsReader(new CommandSettings(line, OptionRules.check(line)), context).read();
+        return new SettingsReader(new CommandSettings(line, OptionRules.check(line, context.output())), context).read();
     }
 
     @ParameterizedTest

@@ -338,10 +338,10 @@ class LockScenariosTest {
     }
 
     @Test
-    void rejectsMalformedLeaseKeyOfParentLock() {
+    void reportsMalformedLeaseKeyOfParentLock() {
         assertThat(flom(Map.of("FLOM_UNDER", "key"), "-r", "/plain", "--", "true")
                         .err())
-                .isEqualTo("flom: FLOM_UNDER: 'key' is an invalid value; expected the key that --take printed\n");
+                .isEqualTo("flom: warning: FLOM_UNDER is not a key that --take printed; it is ignored\n");
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "--under=key", "--", "true")
                         .err())
                 .endsWith("use only one of them\n");
@@ -363,7 +363,7 @@ class LockScenariosTest {
     @Test
     void nestedCommandCanRunWithoutLockWhenServerIsDown() {
         String[] words = {"-p", "1", "--show-url=http://127.0.0.1:1", "-r", "/plain", "--without-server=run", "true"};
-        CommandRun run = flom(Map.of("FLOM_UNDER", "key"), words);
+        CommandRun run = flom(Map.of("FLOM_UNDER", "k".repeat(22)), words);
         assertThat(run.exitStatus()).isZero();
         assertThat(run.err())
                 .startsWith("flom: resource '/plain': no server at ")

@@ -104,7 +104,7 @@ class NameHintsTest {
             })
     void warnsThatNameWithDotsIsAResourceSetRatherThanASingleLock(String set) {
         int elements = set.split("\\.").length;
-        assertThat(SetHint.of(set))
+        assertThat(SetHint.of(set, false))
                 .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
                         + " commands run at once, each with an element as its last argument; -r /" + set
                         + " is a single lock (--name-hint=no hides this line)");
@@ -116,7 +116,7 @@ class NameHintsTest {
         "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
     })
     void warnsThatElementsOfResourceSetCannotContainHyphensOrUnderscores(String name, String set) {
-        assertThat(SetHint.of(name))
+        assertThat(SetHint.of(name, false))
                 .isEqualTo("flom: '" + name
                         + "' is a single lock, because set elements can contain only letters and digits; -r " + set
                         + " is a set that gives each command one element (--name-hint=no hides this line)");
@@ -125,7 +125,6 @@ class NameHintsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "red.green.blue",
                 "backup",
                 "/backup.lock",
                 "x[2]",
@@ -136,12 +135,12 @@ class NameHintsTest {
                 "/emulator-5554.emulator-5556"
             })
     void doesNotWarnAboutUnambiguousResourceName(String name) {
-        assertThat(SetHint.of(name)).isNull();
+        assertThat(SetHint.of(name, false)).isNull();
     }
 
     @Test
     void userCanTurnOffWarningAboutDotsInResourceName() throws IOException {
-        String hint = SetHint.of("backup.lock") + "\n";
+        String hint = SetHint.of("backup.lock", false) + "\n";
         assertThat(errOf("backup.lock")).startsWith(hint);
         assertThat(errOf("backup.lock", "--name-hint=no")).doesNotContain("set of");
         Files.writeString(home.resolve(".flom"), "[Resource]\nNameHint=no\n");
@@ -156,5 +155,11 @@ class NameHintsTest {
         CommandRun run = CommandRun.in(home, Map.of(), args.toArray(new String[0]));
         assertThat(run.out()).isEmpty();
         return run.err();
+    }
+
+    @Test
+    void warnsOfEverySetUnlessOptionsAskForItsElements() {
+        assertThat(SetHint.of("db.backup.daily", false)).contains("is a set of 3 elements");
+        assertThat(SetHint.of("db.backup.daily", true)).isNull();
     }
 }

@@ -34,7 +34,7 @@ class NamedLocksTest {
                 "-r /a -l PR -r n[4] -q 2 -r /b -l CW -r m[4] -q 3 | /a PR 1, n[4] EX 2, /b CW 1, m[4] EX 3",
                 "-r /a -l PR -r n[4] -l EX | /a PR 1, n[4] EX 1",
                 "-l PR -r /a -r /b -r n[4] | /a PR 1, /b PR 1, n[4] EX 1",
-                "-r /a -r n[4] -r a.b -q 2 | /a EX 1, n[4] EX 2, a.b EX 2",
+                "-q 2 -r /a -r n[4] -r a.b | /a EX 1, n[4] EX 2, a.b EX 2",
                 "-r /a -r a.b --element b | /a EX 1, a.b EX 1 b",
                 "-l PR -r /a -l PR -r /b | /a PR 1, /b PR 1",
                 "-l PR -r /a -l CW | /a CW 1",

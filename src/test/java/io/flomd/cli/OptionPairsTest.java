@@ -135,10 +135,19 @@ class OptionPairsTest {
         String http = site.requests(environment.get("FLOM_TOKEN"));
         Seen seen = new Seen(settings, OptionRun.context(home, environment), withTrace(run, settings), http);
         boolean isPrevented = PREVENTED_BY.getOrDefault(other, Set.of()).contains(option);
-        if (!isInformational && !isPrevented && !probe.hasEffect().test(seen)) {
+        if (!isInformational
+                && !isPrevented
+                && !probe.hasEffect().test(seen)
+                && !warnsOf(option, run == null ? OptionRun.of(home, environment, args) : run)) {
             ignored.add(option + " in " + String.join(" ", args) + (run == null ? "" : ", status " + run.exitStatus()));
         }
         return true;
+    }
+
+    private static boolean warnsOf(Option option, OptionRun run) {
+        return run.err()
+                .lines()
+                .anyMatch(line -> line.startsWith("flom: warning: ") && line.contains(option.toString()));
     }
 
     /** Whether the library or the server has refused the request, or flom has refused to run without a server. */

@@ -35,8 +35,9 @@ record OptionRun(int exitStatus, String out, String err, String script) {
         CommandContext context = context(home, environment);
         try {
             CommandLine line = CommandLine.parse(args.toArray(String[]::new));
-            CommandSettings settings =
-                    new SettingsReader(new CommandSettings(line, OptionRules.check(line)), context).read();
+            CommandSettings settings = new SettingsReader(
+                            new CommandSettings(line, OptionRules.check(line, context.output())), context)
+                    .read();
             settings.complete(context.defaultSocket(), context.output());
             return settings;
         } catch (CommandFailure refused) {

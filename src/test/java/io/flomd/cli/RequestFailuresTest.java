@@ -173,9 +173,7 @@ class RequestFailuresTest {
         try (ScriptedServer silent = new ScriptedServer()) {
             String[] words = {"--quiet", "--busy-status=0", "-r", "/backup", "-o", "300ms", "--", "true"};
             CommandRun run = CommandRun.at(silent.port(), words);
-            // flom exits with the --busy-status value even if the server does not answer, because scripts written for
-            // earlier releases expect that.
-            assertThat(run.exitStatus()).isZero();
+            assertThat(run.exitStatus()).isEqualTo(99);
             assertThat(run.err()).contains("did not answer");
             words[0] = "--status=no-server=75";
             assertThat(CommandRun.at(silent.port(), words).exitStatus()).isEqualTo(75);

@@ -569,8 +569,8 @@ class ClientLeaseTest {
             HeldLock lock = client.acquire(REQUEST);
             firstPlace.freeze();
             lock.keepFor(TOO_LONG);
-            lock.release();
             firstPlace.end();
+            assertThatThrownBy(lock::release).hasMessageContaining("flom.lease.max-hold");
             await().atMost(LIMIT).until(() -> isFree(other));
         }
     }

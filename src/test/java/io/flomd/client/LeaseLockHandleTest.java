@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ServerPlace;
-import io.flomd.wire.FlomMessage.LockAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,19 +122,10 @@ class LeaseLockHandleTest extends ClientFixture {
      */
     @Test
     void honorsMinimumHoldTimeAfterClientLosesContact() throws Exception {
-        ClientObserver cut = new ClientObserver() {
-            @Override
-            public void onReceived(Object message) {
-                if (message instanceof LockAnswer answer
-                        && answer.lease() != null
-                        && answer.lease().request() == 2) {
-                    place.freeze();
-                }
-            }
-        };
-        try (FlomClient client = new FlomClient(settings(3).build(), cut)) {
+        try (FlomClient client = new FlomClient(settings(3).build())) {
             client.acquire(LockRequest.of("plain"));
             client.acquire(REQUEST.keepFor(Duration.ofHours(1)));
+            place.freeze();
             // This lock has no minimum hold time, so it becomes free as soon as the lease has expired.
             other.acquire(LockRequest.of("plain").waitingAtMost(LIMIT));
             assertThat(other.tryAcquire(REQUEST.notWaiting())).isEmpty();

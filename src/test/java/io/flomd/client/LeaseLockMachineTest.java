@@ -48,6 +48,14 @@ class LeaseLockMachineTest {
             QUEUED    | PART_LOST     | RELEASING SEND                | RELEASING SEND
             QUEUED    | PART_REFUSED  | REFUSED                       | REFUSED
             QUEUED    | ENDED         | REFUSED                       | REFUSED
+            ACCEPTING | HELD          | HELD                          | ACCEPTING
+            ACCEPTING | WAITING       | QUEUED QUEUED                 | QUEUED QUEUED
+            ACCEPTING | BAD_VALUE     | RELEASING SEND                | RELEASING SEND
+            ACCEPTING | OTHER_REQUEST | REFUSED                       | REFUSED
+            ACCEPTING | RETIRED       | DISCONNECTED                  | DISCONNECTED
+            ACCEPTING | PART_LOST     | RELEASING SEND                | RELEASING SEND
+            ACCEPTING | PART_REFUSED  | REFUSED                       | REFUSED
+            ACCEPTING | ENDED         | REFUSED                       | REFUSED
             HELD      | HELD          | HELD                          | HELD
             HELD      | WAITING       | RELEASING SEND LOST           | RELEASING SEND LOST
             HELD      | BAD_VALUE     | HELD TIME_REFUSED             | HELD TIME_REFUSED
@@ -122,14 +130,14 @@ class LeaseLockMachineTest {
 
     /** Creates a new machine and drives it to the given state, with no unanswered messages. */
     private void reach(State state, LockRequest request) {
-        machine = new LeaseLockMachine(request);
+        machine = new LeaseLockMachine(state == State.ACCEPTING ? request.keepFor(MINUTE) : request);
         switch (state) {
             case SENT -> {}
             case QUEUED -> exchange(LeaseAnswer.WAITING);
             case REFUSED -> exchange(LeaseAnswer.ENDED);
             case DISCONNECTED -> exchange(LeaseAnswer.RETIRED);
             case FAILED -> machine.fail();
-            case HELD, LOST, KEEPING, RELEASING, ENDED -> exchange(LeaseAnswer.HELD);
+            case ACCEPTING, HELD, LOST, KEEPING, RELEASING, ENDED -> exchange(LeaseAnswer.HELD);
         }
         if (state == State.KEEPING) {
             machine.keepFor(MINUTE, ++now);
@@ -173,8 +181,8 @@ class LeaseLockMachineTest {
     void reachesTerminalStateWhenLeaseIsLost(State state) {
         reach(state, COMPOUND);
         assertThat(machine.onLeaseLost()).isEqualTo(state == State.HELD);
-        assertThat(machine.state())
-                .isEqualTo(state.isTerminal() ? state : state.isOpen() ? State.DISCONNECTED : State.ENDED);
+        State undecided = state == State.ACCEPTING ? State.FAILED : State.DISCONNECTED;
+        assertThat(machine.state()).isEqualTo(state.isTerminal() ? state : state.isOpen() ? undecided : State.ENDED);
     }
 
     @ParameterizedTest

@@ -47,7 +47,8 @@ class SeveralLocksTest extends SeveralLocksContract {
     @ValueSource(booleans = {false, true})
     void failsWaitingRequestWhenOneOfItsLocksIsRevoked(boolean hasLease) throws Exception {
         client(false).acquire(B);
-        CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
+        CompletableFuture<HeldLock> both =
+                client(hasLease).acquireAsync(A.and(B).withPriority(1));
         await().atMost(LIMIT).until(() -> waiters() == 1);
 
         revoke(A);

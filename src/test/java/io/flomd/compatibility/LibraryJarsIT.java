@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
  */
 class LibraryJarsIT {
     /** The server packages that the embedded test library contains. They are not part of that library's API. */
-    private static final List<String> SERVICE = List.of("access", "engine", "table", "observability", "server");
+    private static final List<String> SERVICE =
+            List.of("access", "admission", "engine", "table", "observability", "server");
 
     /** Packages of the client library that are not part of its API. */
     private static final Set<String> INTERNAL = Set.of("http", "json", "text");

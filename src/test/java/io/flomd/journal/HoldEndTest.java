@@ -85,7 +85,15 @@ class HoldEndTest {
                         new LockCommand.Acquire(CONNECTION, 1, 0, request(BUSY)),
                         leased(
                                 new AcquireRequest(
-                                        NAME, LockMode.EX, 0, true, true, 0, null, AcquireOptions.NONE, both),
+                                        NAME,
+                                        LockMode.EX,
+                                        0,
+                                        true,
+                                        true,
+                                        0,
+                                        null,
+                                        new AcquireOptions(1, null, null, null, false),
+                                        both),
                                 new LockTimes(10, 0, 0)),
                         new LockCommand.Tick(0, 10, true));
             }

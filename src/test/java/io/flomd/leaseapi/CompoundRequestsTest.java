@@ -3,10 +3,15 @@ package io.flomd.leaseapi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.admin.Claim;
 import io.flomd.admin.api.ApiServer;
 import io.flomd.admin.api.ApiServer.Answer;
 import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.LockPage;
+import io.flomd.table.LockView;
+import io.flomd.table.ViewQuery;
 import io.flomd.testing.MostlyWaits;
 import java.util.List;
 import java.util.UUID;
@@ -104,7 +109,7 @@ class CompoundRequestsTest {
     @Test
     void cancelsWaitingRequestWhenOperatorRevokesOneOfItsLocks() {
         put(second, 1, "resource=/b");
-        String both = "resource=/a&resource=/b&wait=1h&poll=0";
+        String both = "resource=/a&resource=/b&wait=1h&poll=0&priority=1";
         put(first, 1, both);
         String token = text(server.ask(ApiServer.LOOPBACK, "GET", "/api/v1/resource?name=/a"), "/holders/0/token");
 
@@ -196,7 +201,7 @@ class CompoundRequestsTest {
     }
 
     @Test
-    void retriedRequestDoesNotShortenLease() {
+    void lockRequestNeverShortensLease() {
         put(first, 1, "resource=/a");
 
         assertThat(text(server.askLease(first, "POST", "", "ttl=1h"), "/ttlMillis"))
@@ -205,7 +210,36 @@ class CompoundRequestsTest {
         assertThat(text(server.askLease(first, "POST", "", ""), "/ttlMillis")).isEqualTo("3600000");
         assertThat(text(server.askLease(first, "POST", "", "ttl=20m"), "/ttlMillis"))
                 .isEqualTo("1200000");
-        put(first, 2, "resource=/b");
-        assertThat(text(server.askLease(first, "PUT", "", ""), "/ttlMillis")).isEqualTo("600000");
+        assertThat(text(put(first, 2, "resource=/b"), "/warning")).contains("keeps its longer ttl of 20m");
+        assertThat(text(server.askLease(first, "PUT", "", ""), "/ttlMillis")).isEqualTo("1200000");
+    }
+
+    @Test
+    void startsKeepTimeOnlyWhenWaiterFetchesItsGrant() {
+        put(first, 1, "resource=/a&resource=/b");
+        put(second, 1, "resource=/a&wait=1h&keep=1h&poll=0");
+        put(second, 2, "resource=/b&wait=1h&keep=1h&poll=0");
+        server.askLease(first, "DELETE", "", "");
+
+        assertThat(put(second, 2, "resource=/b&wait=1h&keep=1h&poll=0").status())
+                .isEqualTo(200);
+        server.askLease(second, "DELETE", "", "");
+
+        assertThat(isFree("/a")).isTrue();
+        assertThat(isFree("/b")).isFalse();
+    }
+
+    @Test
+    void listsJobUnderReservationByItsRequestedName() {
+        put(first, 1, "resource=/shop");
+        put(second, 1, "resource=/shop/db&under=" + first);
+        put(second, 2, "resource=/shop/web&under=" + first);
+
+        LockPage page = server.leases.view(ViewQuery.ofRequestedName(ResourceName.of("/shop/db"), 100));
+
+        assertThat(page.view().resources())
+                .flatMap(LockView.Resource::holders)
+                .map(holder -> Claim.of(holder, page).requestedName().text())
+                .containsExactly("/shop", "/shop/db");
     }
 }

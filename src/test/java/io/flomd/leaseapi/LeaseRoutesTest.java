@@ -224,7 +224,7 @@ class LeaseRoutesTest {
                 "resource | resource=/a/ | write '/a'",
                 "resource | resource= | the name is empty",
                 "resource | mode=EX | is missing",
-                "resource | resource=/a&resource=/a | specify it only once",
+                "resource | resource=/a&resource=/a | name it once",
                 "keep | resource=/a&hold=1s&keep=2s | at most 1000 ms (the hold time)",
                 "keep | resource=red.green.blue&keep=2s | no keep time for sets",
                 "wait | resource=/a&wait=10 | with a unit",

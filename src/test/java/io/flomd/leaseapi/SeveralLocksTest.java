@@ -332,8 +332,8 @@ class SeveralLocksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "resource=/a&resource=/b&resource=/a, is listed twice; specify it only once",
-        "resource=/a/b&resource=/a-b&resource=/a, contains '/a/b'; specify only '/a'",
+        "resource=/a&resource=/b&resource=/a, is named twice: name it once",
+        "resource=/a/b&resource=/a-b&resource=/a, includes '/a/b': name only '/a'",
     })
     void rejectsRequestThatListsSameResourceTwiceOrNestedPaths(String form, String detail) {
         Answer answer = put(anna, 1, form);

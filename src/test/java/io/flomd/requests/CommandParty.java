@@ -198,7 +198,8 @@ final class CommandParty implements Party {
             case "refused REPLACED" -> ended.exitStatus() == 94;
             case "refused NO_SUCH_RESOURCE" -> ended.exitStatus() == 96;
             case "refused BUSY" -> ended.exitStatus() == 98;
-            case "refused IMPOSSIBLE", "refused NOT_COVERED" -> ended.exitStatus() == 99;
+            case "refused IMPOSSIBLE", "refused DENIED", "refused TOO_MANY_WAITERS", "refused NOT_COVERED" ->
+                ended.exitStatus() == 99;
             default -> ended.exitStatus() == 98 || ended.exitStatus() == 99;
         });
         return hasItsStatus ? refusal : Result.of(ended.err(), "exit " + ended.exitStatus());

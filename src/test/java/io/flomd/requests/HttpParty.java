@@ -94,9 +94,7 @@ final class HttpParty implements Party {
         requests.put(ask.id(), sent);
         board.keys.put(ask.id(), secret);
         List<String> form = form(ask, relatives);
-        // Omit the ttl parameter during a drain, because the server would apply it to the lease before refusing the
-        // request.
-        form.removeIf(parameter -> server.isDraining() && parameter.startsWith("ttl="));
+
         Answer first = send("PUT", sent.path + (ask.has(Flag.TAKE_OVER) ? "/take-over" : ""), form)
                 .join();
         report(sent, first);
@@ -160,7 +158,8 @@ final class HttpParty implements Party {
         String reason =
                 body.path("reason").asString("").toUpperCase(Locale.ROOT).replace('-', '_');
         return switch (body.path("type").asString("").replace("urn:flomd:problem:", "")) {
-            case "busy" -> Result.of(detail, "refused " + reason);
+            case "denied" -> Result.of(detail, "refused DENIED");
+            case "busy", "at-limit" -> Result.of(detail, "refused " + reason);
             case "request-over" -> Result.of(detail, "lost " + reason);
             case "bad-parameter" -> Result.of(detail, "refused " + (reason.isEmpty() ? "IMPOSSIBLE" : reason));
             case "lease-over" -> Result.of(detail, Result.CUT_OFF);

@@ -13,6 +13,9 @@ import io.flomd.requests.Ask.By;
 import io.flomd.requests.Ask.Flag;
 import io.flomd.requests.Ask.Part;
 import io.flomd.resource.LockMode;
+import io.flomd.testing.TcpRelay;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
@@ -119,13 +122,20 @@ final class LibraryParty implements Party {
     private final ScriptServer server;
     private final Board board;
     private final FlomClient client;
+    private final TcpRelay relay;
     private final ExecutorService owner = Executors.newSingleThreadExecutor(Board::daemon);
     private final Map<Integer, Future<?>> calls = new HashMap<>();
 
     LibraryParty(Via via, ScriptServer server, Board board) {
         this.server = server;
         this.board = board;
-        this.client = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(ScriptServer.HOST, server.port()))
+        try {
+            this.relay = new TcpRelay(0, server.port());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        this.client = new FlomClient(ClientSettings.builder(
+                        new ServerAddress.Tcp(ScriptServer.HOST, via.hasLease() ? relay.port() : server.port()))
                 .lease(via.hasLease() ? Duration.ofHours(Ask.LONG_TTL_HOURS) : null)
                 .maxIdleConnections(0)
                 .heartbeat(Duration.ZERO)
@@ -210,7 +220,13 @@ final class LibraryParty implements Party {
     @Override
     public boolean perform(Step.OfRequest step) {
         HeldLock held = board.heldLocks.get(step.request());
-        if (step instanceof Step.Leave) {
+        if (step instanceof Step.Cut) {
+            String key = client.key().orElseThrow();
+            int before = server.acquisitions(key);
+            relay.breakConnections();
+            board.await(() -> server.acquisitions(key) > before ? null : "the client has not repeated its requests");
+            return true;
+        } else if (step instanceof Step.Leave) {
             return !client.leave(Duration.ofHours(LEAVE_HOURS)).isEmpty();
         } else if (step instanceof Step.Disconnect) {
             client.close();
@@ -260,7 +276,11 @@ final class LibraryParty implements Party {
 
     @Override
     public void close() {
-        client.close();
-        owner.shutdownNow();
+        try (relay) {
+            client.close();
+            owner.shutdownNow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

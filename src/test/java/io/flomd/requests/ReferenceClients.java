@@ -1,6 +1,7 @@
 package io.flomd.requests;
 
 import static io.flomd.requests.TableText.HOUR_MICROS;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.requests.Ask.By;
 import io.flomd.requests.Ask.Flag;
@@ -80,7 +81,7 @@ final class ReferenceClients {
         for (Request request : requests.byId.values()) {
             if (request.isChanged && request.result != null && request.state != State.WAITING) {
                 changed.add(request.ask.id());
-                if (request.ask.via() == Via.HTTP) {
+                if (request.ask.via() == Via.HTTP && request.wanted != null) {
                     requests.apply(new LeaseCommand.Renew(request.client.key, now()));
                 }
             }
@@ -114,7 +115,9 @@ final class ReferenceClients {
         if (step instanceof Ask ask) {
             boolean isThreadBusy =
                     ask.has(Flag.OWNED) && !ofThread(ask, State.WAITING).isEmpty();
+            boolean isUnpredictable = ScriptServer.denies(ask) && (isDraining || ask.has(Flag.TAKE_OVER));
             return !isThreadBusy
+                    && !isUnpredictable
                     && (ask.under() == null || !locks(ask.under().request()).isEmpty());
         } else if (step instanceof Step.OfRequest about) {
             Request request = requests.byId.get(about.request());
@@ -132,7 +135,7 @@ final class ReferenceClients {
         if (step instanceof Step.Revoke revoke) {
             return claimOf(revoke) >= 0;
         } else if (via == Via.TAKE && !request.locks.isEmpty()) {
-            return !isDraining;
+            return !isDraining || !request.client.isOver;
         } else if (step instanceof Step.Release) {
             return request.state != State.OVER && (!request.client.isOver || via.hasChild());
         } else if (request.client.isOver || request.wanted == null || via.isCommand()) {
@@ -147,7 +150,12 @@ final class ReferenceClients {
             // only if this is its only active request.
             return via == Via.HTTP || unended(request.client).equals(List.of(request));
         }
-        return step instanceof Step.Extend ? request.state == State.HELD : !isDraining;
+        if (step instanceof Step.Leave) {
+            return !isDraining && unended(request.client).stream().allMatch(own -> own.ask.under() == null);
+        }
+        return step instanceof Step.SetTtl
+                || request.state == State.HELD
+                || (step instanceof Step.Cut && request.state == State.WAITING);
     }
 
     private List<Request> unended(Client client) {
@@ -188,9 +196,16 @@ final class ReferenceClients {
                     isDeadlock ? Result.of("refused DEADLOCK") : Result.of("", "refused RETIRED", Result.CUT_OFF));
             return;
         }
+        if (ScriptServer.denies(ask)) {
+            request.become(State.OVER, Result.of("refused DENIED"));
+            if (ask.via() == Via.LEASED_LIBRARY) {
+                setTtl(client, ask.ttlHours());
+            }
+            return;
+        }
         request.wanted = wanted;
         if (ask.via().hasLease()) {
-            setTtl(client, ask.ttlHours());
+            requests.apply(new LeaseCommand.Open(client.key, now(), INFO, ask.ttlHours() * HOUR_MICROS));
             requests.apply(new LeaseCommand.Acquire(client.key, request.number, now(), wanted, times(ask)));
         } else {
             requests.apply(new LockCommand.OpenSession(request.session, now(), INFO));
@@ -306,7 +321,7 @@ final class ReferenceClients {
             repeat(request, new LockTimes(0, extend.hours() * HOUR_MICROS, 0));
         } else if (step instanceof Step.SetTtl ttl) {
             succeeds = request.ask.via() == Via.HTTP || request.state == State.HELD;
-            if (!request.client.isOver) {
+            if (succeeds && !request.client.isOver) {
                 setTtl(request.client, ttl.hours());
             }
         } else if (step instanceof Step.Leave) {
@@ -498,5 +513,21 @@ final class ReferenceClients {
 
     private long now() {
         return requests.nowMicros;
+    }
+
+    /** Refuses the waiter with this index in {@link TableText#claims}. */
+    void refuseAsDeadlock(int index) {
+        TableText.Claim victim = TableText.claims(requests.view()).get(index);
+        assertThat(requests.byId.values())
+                .as("a deadlock needs a thread that both holds and waits")
+                .anyMatch(request -> request.state == State.WAITING
+                        && request.ask.has(Flag.OWNED)
+                        && !ofThread(request.ask, State.HELD).isEmpty());
+        requests.view().resources().stream()
+                .flatMap(resource -> resource.waiters().stream())
+                .filter(waiter -> waiter.session().equals(victim.session()) && waiter.request() == victim.request())
+                .forEach(waiter -> requests.apply(
+                        new LockCommand.EndDeadlock(waiter.session(), waiter.name(), waiter.request(), now())));
+        react();
     }
 }

@@ -11,6 +11,7 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -25,6 +26,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -82,6 +85,47 @@ class RequestScriptTest {
         }
         System.out.println("Steps and results of the scripts: " + seen);
         assertThat(seen).containsKey("Ask");
+    }
+
+    /** Random scripts rarely reach these cases. */
+    @ParameterizedTest
+    @EnumSource(names = {"LIBRARY", "LEASED_LIBRARY"})
+    void clientsAgreeWithReferenceModelOnDeadlockLimitAndDeniedMode(Via via) {
+        List<Step> steps = new ArrayList<>(List.of(
+                owned(1, 0, via, "alpha EX"),
+                owned(2, 1, via, "beta EX"),
+                owned(3, 0, via, "beta EX"),
+                owned(4, 1, via, "alpha EX"),
+                owned(5, 1, via, "alpha CR"),
+                new Step.Downgrade(1, "CR")));
+        IntStream.range(6, 9).forEach(id -> steps.add(owned(id, id, via, "beta EX")));
+        Set<String> seen = new TreeSet<>();
+
+        try (HttpService http = new HttpService()) {
+            ScriptRun.check(new Script(steps, false), http, Path.of(""), seen::add);
+        }
+
+        assertThat(seen)
+                .contains("deadlock between clients", "refused DENIED", "Downgrade", "refused TOO_MANY_WAITERS");
+    }
+
+    private static Ask owned(int id, int client, Via via, String lock) {
+        String[] words = lock.split(" ", -1);
+        List<Ask.Part> parts = List.of(new Ask.Part(words[0], words[1], 1, null, true, 0));
+        return new Ask(
+                id,
+                client,
+                via,
+                parts,
+                null,
+                0,
+                null,
+                null,
+                Ask.FOREVER,
+                0,
+                0,
+                Ask.LONG_TTL_HOURS,
+                Set.of(Ask.Flag.OWNED));
     }
 
     @Test

@@ -46,7 +46,13 @@ record Result(Set<String> states, String text) {
 
     /** Converts the library's message about a refusal, which the command also prints, to a result. */
     static Result ofRefusal(String message) {
-        if (message.contains("replaced")) {
+        if (message.contains("access rule")) {
+            return of(message, "refused DENIED");
+        } else if (message.contains("max-waiters")) {
+            return of(message, "refused TOO_MANY_WAITERS");
+        } else if (message.contains("set aside")) {
+            return of(message, "refused SET_ASIDE");
+        } else if (message.contains("replaced")) {
             return of(message, "refused REPLACED");
         } else if (message.contains("deadlock") || message.contains("this thread")) {
             return of(message, "refused DEADLOCK");

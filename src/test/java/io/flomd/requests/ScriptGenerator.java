@@ -87,6 +87,8 @@ final class ScriptGenerator {
         int choice = random.nextInt(100);
         if (choice < 40) {
             return ask();
+        } else if (choice < 44) {
+            return about(unreleased, ask -> ask.via() == Via.LEASED_LIBRARY, ask -> new Step.Cut(ask.id()));
         } else if (choice < 62) {
             return about(unreleased, ask -> true, this::release);
         } else if (choice < 70) {
@@ -151,7 +153,7 @@ final class ScriptGenerator {
         int client = previous == null ? random.nextInt(CLIENTS) : previous.client();
         Via via = clients.get(client);
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
-        Ask parent = previous == null && oneIn(3) ? parent(via) : null;
+        Ask parent = previous == null && via != Via.TAKE && oneIn(3) ? parent(via) : null;
         Under under = parent == null ? null : new Under(parent.id(), pick(waysUnder(via, parent.via())));
         List<Part> parts = parts(via, parent, under);
         boolean isOneWithModes = parts.size() == 1 && parts.get(0).hasModes();

@@ -57,10 +57,21 @@ final class ScriptRun implements AutoCloseable {
         try {
             // Advance the clock by a minute before each step, so that all requests have different ages and the newest
             // request of a group is unambiguous.
-            return advance(TableText.MINUTE_MICROS) && perform(step);
+            return advance(TableText.MINUTE_MICROS) && perform(step) && resolveDeadlocks();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("at " + step + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns false if a request has stepped back, which the reference cannot follow. */
+    private boolean resolveDeadlocks() {
+        ScriptServer.Resolution resolution = server.resolveDeadlock();
+        if (resolution == null || resolution.victim() < 0) {
+            return resolution == null;
+        }
+        seen.accept("deadlock between clients");
+        reference.refuseAsDeadlock(resolution.victim());
+        return compare() && resolveDeadlocks();
     }
 
     private boolean advance(long micros) {

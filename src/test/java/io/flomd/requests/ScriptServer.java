@@ -1,6 +1,7 @@
 package io.flomd.requests;
 
 import io.flomd.access.AccessControl;
+import io.flomd.access.AccessRules;
 import io.flomd.admin.api.LockApi;
 import io.flomd.admin.api.PendingRevocations;
 import io.flomd.engine.EngineClock;
@@ -25,6 +26,7 @@ import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
 import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
+import io.flomd.table.LockView;
 import io.flomd.table.SessionId;
 import io.flomd.table.TableLimit;
 import io.flomd.table.ViewQuery;
@@ -42,13 +44,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real server that runs one script. Its clock advances only when the script advances it. It has no deadlock detector,
- * because the detector works in real time.
+ * A real server that runs one script. Its clock advances only when the script advances it. It searches for deadlocks
+ * only between steps, so that the results do not depend on real time.
  */
 final class ScriptServer implements AutoCloseable, EngineClock {
     static final String HOST = "127.0.0.1";
     static final long FIRST_TOKEN = 1;
-    static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
+    static final LockLimits LIMITS =
+            LockLimits.INITIAL.with(TableLimit.LEASES, 100).with(TableLimit.WAITERS_PER_RESOURCE, 3);
+
+    /** These rules also deny modes to which locks are downgraded. {@link #denies} states their meaning. */
+    private static final AccessControl ACCESS = new AccessControl(
+            AccessRules.of(List.of("deny resource=alpha modes=NL|CR")),
+            AccessRules.of(List.of()),
+            false,
+            (request, rule, isDryRun) -> {});
 
     private static final LeaseBounds BOUNDS =
             new LeaseBounds(Duration.ofSeconds(1), Duration.ofDays(24), Duration.ofDays(24));
@@ -65,6 +75,8 @@ final class ScriptServer implements AutoCloseable, EngineClock {
     private final TableText text = new TableText();
 
     private final Map<LeaseKey, Integer> renewals = new ConcurrentHashMap<>();
+    private final Map<LeaseKey, Integer> acquisitions = new ConcurrentHashMap<>();
+    private volatile List<LockEffect> resolution = List.of();
     private final List<SessionId> retired = new CopyOnWriteArrayList<>();
     private final LockEngine engine;
     private final FlomServer server;
@@ -83,7 +95,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
                 this,
                 new ServerListener() {},
                 RequestTraces.NONE,
-                AccessControl.OPEN,
+                ACCESS,
                 immediate -> {},
                 this::onFatalError,
                 "");
@@ -107,7 +119,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
                 event -> {},
                 null,
                 1,
-                new LeaseSettings(BOUNDS, 100, AccessControl.OPEN, RequestTraces.NONE),
+                new LeaseSettings(BOUNDS, 100, ACCESS, RequestTraces.NONE),
                 http.worker));
     }
 
@@ -116,6 +128,10 @@ final class ScriptServer implements AutoCloseable, EngineClock {
         text.onApplied(command, effects);
         if (command instanceof LeaseCommand.Renew renew) {
             renewals.merge(renew.key(), 1, Integer::sum);
+        } else if (command instanceof LeaseCommand.Acquire acquire) {
+            acquisitions.merge(acquire.key(), 1, Integer::sum);
+        } else if (command instanceof LockCommand.EndDeadlock) {
+            resolution = effects;
         } else if (command instanceof LeaseCommand.Retire retire) {
             retired.add(retire.key().session());
         } else if (command instanceof LockCommand.RetireSession retire) {
@@ -166,6 +182,42 @@ final class ScriptServer implements AutoCloseable, EngineClock {
 
     int renewals(String secret) {
         return renewals.getOrDefault(LeaseSecret.keyOf(secret), 0);
+    }
+
+    int acquisitions(String secret) {
+        return acquisitions.getOrDefault(LeaseSecret.keyOf(secret), 0);
+    }
+
+    static boolean denies(Ask ask) {
+        return ask.parts().stream()
+                .anyMatch(part -> part.name().equals("alpha") && part.mode().matches("NL|CR"));
+    }
+
+    /**
+     * A deadlock that the server has resolved.
+     *
+     * @param victim the index of the refused request in {@link TableText#claims}, or -1 if a request has stepped back
+     */
+    record Resolution(int victim) {}
+
+    /** Sends the detector's command for each waiter, until one resolves a deadlock. Returns null if none does. */
+    @Nullable
+    Resolution resolveDeadlock() {
+        LockView view = engine.view(ViewQuery.all(Integer.MAX_VALUE)).view();
+        for (LockView.Resource resource : view.resources()) {
+            for (LockView.Waiter waiter : resource.waiters()) {
+                engine.submit(
+                        now -> new LockCommand.EndDeadlock(waiter.session(), waiter.name(), waiter.request(), now));
+                if (!resolution.isEmpty()) {
+                    return new Resolution(
+                            resolution.get(0) instanceof LockEffect.Refused refused
+                                    ? TableText.claims(view)
+                                            .indexOf(new TableText.Claim(refused.session(), refused.request(), 0))
+                                    : -1);
+                }
+            }
+        }
+        return null;
     }
 
     List<String> lines() {

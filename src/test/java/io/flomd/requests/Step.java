@@ -44,6 +44,9 @@ sealed interface Step permits Ask, Step.OfRequest, Step.Advance, Step.Drain {
         }
     }
 
+    /** Breaks the connection of a library client with a lease. The client reconnects, so nothing changes. */
+    record Cut(int request) implements OfRequest {}
+
     record Advance(int hours) implements Step {}
 
     record Drain() implements Step {}

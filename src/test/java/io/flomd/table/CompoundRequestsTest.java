@@ -49,7 +49,7 @@ class CompoundRequestsTest {
     @Test
     void rejectsRequestWithDuplicateOrNestedResourceNames() {
         assertThatThrownBy(() -> Wish.of("a", "a PR").request()).hasMessageContaining("named twice");
-        assertThatThrownBy(() -> Wish.of("/a/b", "/a-b", "/a").request()).hasMessageContaining("'/a' contains '/a/b'");
+        assertThatThrownBy(() -> Wish.of("/a/b", "/a-b", "/a").request()).hasMessageContaining("'/a' includes '/a/b'");
     }
 
     @Test
@@ -65,10 +65,10 @@ class CompoundRequestsTest {
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
         Client busy = clients.lease(Wish.of("a", "z").withoutWaiting(), kept);
         Client impossible = clients.lease(Wish.of("b", "n[1] 2"), kept);
-        Client withdrawn = clients.lease(Wish.of("c", "z"), kept);
-        Client replaced = clients.lease(Wish.of("d", "z").group("deploy"), kept);
-        Client timedOut = clients.lease(Wish.of("e", "z"), new LockTimes(SECOND, 0, 60 * SECOND));
-        Client drained = clients.lease(Wish.of("f", "z"), kept);
+        Client withdrawn = clients.lease(Wish.of("c", "z").priority(1), kept);
+        Client replaced = clients.lease(Wish.of("d", "z").priority(1).group("deploy"), kept);
+        Client timedOut = clients.lease(Wish.of("e", "z").priority(1), new LockTimes(SECOND, 0, 60 * SECOND));
+        Client drained = clients.lease(Wish.of("f", "z").priority(1), kept);
         assertThat(clients.locked()).containsExactlyInAnyOrder("c", "d", "e", "f", "z");
 
         withdrawn.release();
@@ -128,7 +128,7 @@ class CompoundRequestsTest {
     @Test
     void refusesWaitingMultiLockRequestWhenLockItAlreadyHoldsIsRevoked() {
         clients.connect(Wish.of("b"));
-        Client job = clients.connect(Wish.of("a", "b"));
+        Client job = clients.connect(Wish.of("a", "b").priority(1));
 
         job.revoke("a");
 
@@ -157,9 +157,9 @@ class CompoundRequestsTest {
     @Rule("LK-372")
     void multiLockRequestYieldsToHigherPriorityAtMostSixteenTimes() {
         Client blocker = clients.connect(Wish.of("b"));
-        Client job = clients.lease(Wish.of("a", "b"));
+        Client job = clients.lease(Wish.of("a", "b").priority(1));
         for (int i = 0; i < LockTable.MAX_STEPS_BACK; i++) {
-            Client hotfix = clients.connect(Wish.of("a").priority(1));
+            Client hotfix = clients.connect(Wish.of("a").priority(2));
             assertThat(hotfix.state()).isEqualTo("holds");
             hotfix.release();
             clients.failOver();
@@ -176,10 +176,10 @@ class CompoundRequestsTest {
     void highPriorityRequestWaitsWhenTooManyOthersWouldHaveToYieldTheirLocks(int beyondLimit, String state) {
         clients.connect(Wish.of("b"));
         for (int i = 0; i < CompoundRequests.MAX_YIELDING + beyondLimit; i++) {
-            clients.connect(Wish.of("a PR", "b"));
+            clients.connect(Wish.of("a PR", "b").priority(1));
         }
 
-        assertThat(clients.connect(Wish.of("a").priority(1)).state()).isEqualTo(state);
+        assertThat(clients.connect(Wish.of("a").priority(2)).state()).isEqualTo(state);
     }
 
     @Test
@@ -193,7 +193,7 @@ class CompoundRequestsTest {
     @Test
     void waitingMultiLockRequestGivesUpALockToResolveDeadlock() {
         Client thread = clients.connect(Wish.of("b").task("thread"));
-        Client job = clients.lease(Wish.of("a", "b"));
+        Client job = clients.lease(Wish.of("a", "b").priority(1));
         Client again = clients.connect(Wish.of("a").task("thread"));
 
         again.endDeadlock("a");
@@ -268,7 +268,7 @@ class CompoundRequestsTest {
     @Test
     void grantsWaitingRequestEvenAfterAnotherClientTakesOneOfItsLocksByForce() {
         Client blocker = clients.connect(Wish.of("b"));
-        Client job = clients.connect(Wish.of("a", "b"));
+        Client job = clients.connect(Wish.of("a", "b").priority(1));
 
         clients.connect(Wish.of("a").takingOver()).release();
         blocker.release();

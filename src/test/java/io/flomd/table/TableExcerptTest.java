@@ -22,7 +22,7 @@ class TableExcerptTest {
         Client holder = clients.connect(Wish.of("a"));
         clients.connect(Wish.of("b"));
         clients.connect(Wish.of("unrelated"));
-        Client waiter = clients.connect(Wish.of("a", "b"));
+        Client waiter = clients.connect(Wish.of("a", "b").priority(1));
 
         LockTable copy = excerpt(holder, "a", false).restore();
 

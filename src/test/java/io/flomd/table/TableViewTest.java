@@ -89,7 +89,7 @@ class TableViewTest {
     @Test
     void rejectsQueryThatAsksForZeroResultsOrHasConflictingFilters() {
         assertThatThrownBy(() -> ViewQuery.all(0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new ViewQuery(Part.EVERYTHING, ResourceName.of("a"), "", A, null, 1))
+        assertThatThrownBy(() -> new ViewQuery(Part.EVERYTHING, ResourceName.of("a"), "", A, null, 1, false))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

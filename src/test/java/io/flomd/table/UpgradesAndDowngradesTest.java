@@ -126,4 +126,18 @@ class UpgradesAndDowngradesTest {
         parent.ask(Wish.of("a PR").downgrading());
         assertThat(parent.state()).isEqualTo("holds");
     }
+
+    @Test
+    void upgradeNeverRunsBesideReaderUnderItsLock() {
+        long reading = clients.connect(Wish.of("/c PR").task("t")).token();
+        Client child = clients.connect(Wish.of("/c/x PR").under(reading));
+        Client upgrade = clients.connect(Wish.of("/c").task("t").beside(reading));
+        assertThat(upgrade.state()).isEqualTo("waits");
+
+        clients.failOver();
+        child.release();
+
+        assertThat(upgrade.state()).isEqualTo("holds");
+        assertThat(clients.connect(Wish.of("/c/x PR").under(reading)).state()).isEqualTo("refused NOT_COVERED");
+    }
 }

@@ -181,7 +181,11 @@ record ReferenceArrivals(ReferenceState state) {
             }
             return null;
         } else if (!mayWait) {
-            return Refusal.BUSY;
+            List<Holder> blockers = resource.blockersOf(request);
+            boolean isUsed = blockers.stream()
+                    .map(holder -> holder.request().whole())
+                    .anyMatch(other -> other == null || other.phase == ReferenceCompound.Phase.HELD);
+            return blockers.isEmpty() || isUsed ? Refusal.BUSY : Refusal.SET_ASIDE;
         } else if (resource.waitsForItself(request) || resource.isBehindWaiterForIts(request, state.maxOvertakes())) {
             return Refusal.WAITS_FOR_ITSELF;
         } else if (resource.waiters.size() >= state.limit(TableLimit.WAITERS_PER_RESOURCE)) {

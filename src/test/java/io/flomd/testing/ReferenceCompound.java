@@ -121,4 +121,15 @@ final class ReferenceCompound {
         return new LockEffect.Refused(
                 session.id, number, part.wanted.resource(), part.wanted.mode(), refusal, !isAnswered, other, reason);
     }
+
+    /** Whether the request holds some locks while it waits for others. */
+    boolean insists() {
+        return stepsBack >= 3
+                || asked.options().priority() > 0
+                || asked.options().takesOver();
+    }
+
+    boolean namesParent() {
+        return parts.stream().anyMatch(part -> part.wanted.parent() != null);
+    }
 }

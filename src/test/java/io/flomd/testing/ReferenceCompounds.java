@@ -1,5 +1,7 @@
 package io.flomd.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseStatus;
@@ -17,6 +19,8 @@ import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -201,7 +205,13 @@ final class ReferenceCompounds {
                 state.effects.add(
                         new LockEffect.AllGranted(whole.session.id, whole.number, locks(whole), !whole.isAnswered));
             } else {
-                state.arrivals.acquire(whole.session, whole.requestFor(missing.get(0), state.nowMicros));
+                Part next = firstBusy(whole).orElse(missing.get(0));
+                boolean hadTurn = whole.isAnswered;
+                makeWayFor(whole, next);
+                state.arrivals.acquire(whole.session, whole.requestFor(next, state.nowMicros));
+                if (whole.phase == Phase.ACQUIRING && waiter(whole) != null) {
+                    onWaiting(whole, next, hadTurn);
+                }
             }
         }
         whole.isAnswered |= whole.phase != Phase.STEPPING_BACK;
@@ -334,5 +344,84 @@ final class ReferenceCompounds {
             state.walk(state.resourceOf(waiter));
         }
         holders(whole).forEach(holder -> state.releaseAndWalk(holder, true));
+    }
+
+    private Optional<Part> firstBusy(ReferenceCompound whole) {
+        return whole.parts.stream()
+                .filter(part ->
+                        whole.asked.mayWait() && !whole.insists() && part.parent == 0 && holder(whole, part) == null)
+                .filter(part -> {
+                    ReferenceResource resource = state.resource(part.filed);
+                    AcquireRequest plain = whole.requestFor(part, 0).asked();
+                    return resource != null
+                            && !state.isGrantable(
+                                    new ReferenceRequest(whole.session.id, 0, plain, 0, state.nextArrival), resource);
+                })
+                .findFirst();
+    }
+
+    private void makeWayFor(ReferenceCompound owner, Part part) {
+        ReferenceResource resource = state.resource(part.filed);
+        if (resource != null && owner.namesParent()) {
+            for (Holder holder : resource.blockersOf(owner.requestFor(part, 0))) {
+                ReferenceCompound other = holder.request().whole();
+                if (other != null && other.phase == Phase.ACQUIRING && other.canStepBack() && waiter(other) != null) {
+                    giveUp(other, holders(other), true);
+                }
+            }
+            state.letGoOfWhatIsIdle();
+        }
+    }
+
+    private void onWaiting(ReferenceCompound whole, Part awaited, boolean hadTurn) {
+        List<Holder> held = holders(whole);
+        if (!whole.insists()) {
+            giveUp(whole, held, hadTurn);
+        } else if (whole.canStepBack() && held.stream().anyMatch(this::blocksOwner)) {
+            giveUp(whole, held, true);
+        } else {
+            giveUp(
+                    whole,
+                    held.stream()
+                            .filter(holder -> ResourceName.ACQUISITION_ORDER.compare(
+                                            holder.request().name(), awaited.filed)
+                                    > 0)
+                            .toList(),
+                    false);
+        }
+    }
+
+    private boolean blocksOwner(Holder holder) {
+        ReferenceResource resource = state.resourceOf(holder.request());
+        return resource.waiters.stream()
+                .anyMatch(waiter -> waiter.whole() != null
+                        && waiter.whole() != holder.request().whole()
+                        && waiter.whole().namesParent()
+                        && resource.isInTheWay(holder, waiter));
+    }
+
+    private void giveUp(ReferenceCompound whole, List<Holder> locks, boolean counts) {
+        whole.stepsBack += counts && !locks.isEmpty() ? 1 : 0;
+        locks.forEach(holder -> state.releaseAndWalk(holder, true));
+    }
+
+    /**
+     * Checks that nobody can wait forever for a lock that no client has received. Only a request that insists may hold
+     * such locks, and only those that precede the awaited one, so that they form no cycle.
+     */
+    void checkProvisionalLocks() {
+        for (ReferenceCompound whole : all) {
+            for (Holder holder : whole.isIncomplete() ? holders(whole) : List.<Holder>of()) {
+                ResourceName awaited = Objects.requireNonNull(waiter(whole)).name();
+                assertThat(whole.insists()).as("%s is held in vain", holder).isTrue();
+                assertThat(ResourceName.ACQUISITION_ORDER.compare(
+                                holder.request().name(), awaited))
+                        .as("%s is held out of order", holder)
+                        .isNegative();
+                assertThat(whole.canStepBack() && holder.canBlock() && blocksOwner(holder))
+                        .as("%s blocks the owner of a reservation", holder)
+                        .isFalse();
+            }
+        }
     }
 }

@@ -55,9 +55,43 @@ final class ReferenceFamilies {
 
     boolean lacksParent(Part part) {
         Parent parent = part.wanted.parent();
+        if (part.parent != 0) {
+            return conflicting(part.wanted).anyMatch(holder -> holder.token() != part.parent);
+        }
         return parent != null
-                && part.parent == 0
-                && !(parent.isOptional() && named(part.wanted).isEmpty());
+                && !(parent.isOptional() && named(part.wanted).isEmpty() && mayBeOrdinary(part.wanted, parent));
+    }
+
+    private Stream<Holder> conflicting(RequestPart wanted) {
+        return Stream.ofNullable(state.resource(wanted.resource()))
+                .flatMap(resource -> resource.holders.stream())
+                .filter(holder -> conflict(wanted, holder.request()));
+    }
+
+    private static boolean conflict(RequestPart wanted, ReferenceRequest other) {
+        return wanted.resource().type().hasModes()
+                && StatelessRules.related(wanted.resource(), other.name())
+                && !StatelessRules.compatible(wanted.mode(), other.mode());
+    }
+
+    private boolean mayBeOrdinary(RequestPart wanted, Parent optional) {
+        ReferenceLease lease = optional.lease() == null ? null : state.leases.lease(optional.lease());
+        return lease == null
+                || (!state.leases.hasOnlyRevokedLocks(lease)
+                        && conflicting(wanted)
+                                .noneMatch(holder -> holder.request().session().equals(lease.session.id)
+                                        && canHaveChildren(holder)));
+    }
+
+    /** Whether the request is an upgrade that conflicts with another task's child of the upgraded lock. */
+    boolean isBlockedByChild(ReferenceRequest request, ReferenceResource resource) {
+        return request.namesLocksBeside()
+                && resource.holders.stream()
+                        .filter(request::isBeside)
+                        .flatMap(own -> children(own.token()).stream())
+                        .anyMatch(child -> !Objects.equals(
+                                        child.whole.task, request.asked().task())
+                                && conflict(child.part.wanted, request));
     }
 
     /**
@@ -161,6 +195,10 @@ final class ReferenceFamilies {
                     state.leases.endIfKeptForChildren(parent);
                 }
             });
+            state.resources.stream()
+                    .filter(resource -> resource.holders.stream().anyMatch(holder -> holder.token() == parent))
+                    .filter(resource -> resource.waiters.stream().anyMatch(ReferenceRequest::namesLocksBeside))
+                    .forEach(state::walkLater);
         }
     }
 

@@ -507,4 +507,12 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     private void answer(LeaseKey key, long number, LeaseStatus status, @Nullable Refusal refusal, long leftMicros) {
         state.effects.add(new LockEffect.LeaseReply(key.session(), number, status, null, refusal, leftMicros));
     }
+
+    boolean hasOnlyRevokedLocks(ReferenceLease lease) {
+        List<LeaseStatus> statuses = lease.requests.stream()
+                .filter(request -> request.status != LeaseStatus.WAITING)
+                .map(request -> stands(lease, request, request.status).status())
+                .toList();
+        return statuses.contains(LeaseStatus.REVOKED) && !statuses.contains(LeaseStatus.HELD);
+    }
 }

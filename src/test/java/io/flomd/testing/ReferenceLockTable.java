@@ -20,6 +20,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public final class ReferenceLockTable implements LockCommand.Handler {
         } while (state.compounds.advanceNext());
         leases.follow();
         state.letGoOfWhatIsIdle();
+        state.compounds.checkProvisionalLocks();
         return state.effects;
     }
 
@@ -185,10 +187,12 @@ public final class ReferenceLockTable implements LockCommand.Handler {
         }
     }
 
-    /** Deadlock detection is not implemented here. {@code DeadlockSearchTest} tests it separately. */
+    /** Refuses the named waiter as the victim of a deadlock. {@code DeadlockSearchTest} tests the search itself. */
     @Override
     public void onEndDeadlock(LockCommand.EndDeadlock command) {
-        throw new IllegalArgumentException(command.toString());
+        ReferenceResource resource = Objects.requireNonNull(state.resource(command.resource()));
+        state.refuse(resource.waiter(command.session(), command.request()), Refusal.DEADLOCK, null, null);
+        state.walk(resource);
     }
 
     @Override

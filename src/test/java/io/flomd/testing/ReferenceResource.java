@@ -472,4 +472,10 @@ final class ReferenceResource {
                 holders.stream().map(ReferenceRequest.Holder::view).toList(),
                 waiters.stream().map(ReferenceRequest::view).toList());
     }
+
+    List<ReferenceRequest.Holder> blockersOf(ReferenceRequest request) {
+        return holders.stream()
+                .filter(holder -> holder.canBlock() && isInTheWay(holder, request))
+                .toList();
+    }
 }

@@ -160,7 +160,8 @@ final class ReferenceState {
     }
 
     boolean isGrantable(ReferenceRequest request, ReferenceResource resource) {
-        return resource.isGrantable(request, maxOvertakes(), nowMicros, zone);
+        return resource.isGrantable(request, maxOvertakes(), nowMicros, zone)
+                && !families.isBlockedByChild(request, resource);
     }
 
     void grant(ReferenceRequest request, ReferenceResource resource) {

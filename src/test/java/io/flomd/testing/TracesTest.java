@@ -60,7 +60,8 @@ class TracesTest {
                         Refusal.NOT_COVERED,
                         Refusal.TOO_MANY_CHILDREN,
                         Refusal.TOO_MANY_UPGRADES,
-                        Refusal.PARENT_ENDED)));
+                        Refusal.PARENT_ENDED,
+                        Refusal.SET_ASIDE)));
         // The cluster simulation covers the loss of nodes.
         assertThat(ends)
                 .isEqualTo(EnumSet.complementOf(

@@ -131,7 +131,7 @@ class ReleaseOutcomeTest {
     @Test
     void previewShowsThatRevocationCancelsRequestStillWaitingForOtherLocks() {
         ask("a", "resource=/c");
-        ask("b", "resource=/a&resource=/b&resource=/c");
+        ask("b", "resource=/a&resource=/b&resource=/c&priority=1");
         JsonNode holder = get("/resource?name=/a").at("/holders/0");
         assertThat(holder.at("/several/complete").asBoolean(true)).isFalse();
         assertThat(holder.get("several").findValuesAsString("held")).containsExactly("true", "true", "false");

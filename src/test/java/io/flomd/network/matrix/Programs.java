@@ -25,7 +25,7 @@ final class Programs {
 
     private final Path folder;
     private final String classPath;
-    private final String crontabOptions;
+    final String crontabOptions;
 
     Programs(Path folder) throws IOException {
         this.folder = folder;
@@ -81,12 +81,17 @@ final class Programs {
 
     /** Returns the command that runs a job under flom with these options, which are separated by spaces. */
     List<String> flom(List<String> servers, String options) {
+        return flom(servers, options, "bash", source("worker.sh"));
+    }
+
+    List<String> flom(List<String> servers, String options, String... job) {
         List<String> command = new ArrayList<>(
                 List.of("env", "FLOM_JAR=" + built("flom.jar"), "JAVA_HOME=" + System.getProperty("java.home")));
         command.add(built("../src/main/scripts/flom").toString());
         command.addAll(List.of("-a", String.join(",", servers)));
         command.addAll(List.of(options.split(" ", -1)));
-        command.addAll(List.of("--", "bash", source("worker.sh")));
+        command.add("--");
+        command.addAll(List.of(job));
         return command;
     }
 

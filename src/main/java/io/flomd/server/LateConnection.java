@@ -1,37 +1,56 @@
 package io.flomd.server;
 
+import io.flomd.engine.LeaseSecret;
+import io.flomd.table.LeaseKey;
 import io.flomd.table.SessionInfo;
 import io.flomd.wire.FlomMessage;
+import io.flomd.wire.LeaseRequestAttributes;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.io.ByteArrayOutputStream;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that was opened while the server is draining. It has no session and cannot acquire locks. The only
- * message that it accepts is a shutdown request, so that an operator can still stop the server without waiting for the
- * remaining lock holders. Use on its event loop only.
+ * A connection that was opened while the server is draining. It has no session and cannot acquire locks. It accepts a
+ * shutdown request, so that an operator can stop the server at once. If its first message names an open lease, it
+ * becomes an ordinary connection, so that the lease can finish and release its locks. Use on its event loop only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of closing a channel is not needed
-final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> {
+final class LateConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final FlomServer server;
     private final SessionInfo info;
     private final ClientIdentity identity;
     private final SourceLimits.Permit permit;
     private final Runnable reject;
+    private final Runnable accept;
     private final MessageReader reader;
+
+    /** All bytes so far. The reader limits the size of the first message. */
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+
     private @Nullable ScheduledFuture<?> timeout;
 
-    /** @param reject closes the connection and logs the reason */
-    ShutdownOnlyConnection(
-            FlomServer server, SessionInfo info, ClientIdentity identity, SourceLimits.Permit permit, Runnable reject) {
+    /**
+     * @param reject closes the connection and logs the reason
+     * @param accept replaces this handler with a {@link FlomConnection}
+     */
+    LateConnection(
+            FlomServer server,
+            SessionInfo info,
+            ClientIdentity identity,
+            SourceLimits.Permit permit,
+            Runnable reject,
+            Runnable accept) {
+        this.accept = accept;
         this.server = server;
         this.info = info;
         this.identity = identity;
@@ -52,6 +71,7 @@ final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> 
         try {
             if (ctx.channel().isOpen()) {
                 byte[] bytes = ByteBufUtil.getBytes(buffer);
+                received.writeBytes(bytes);
                 reader.feed(bytes, 0, bytes.length);
                 FlomMessage message = reader.next();
                 if (message != null) {
@@ -69,9 +89,20 @@ final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> 
             server.conversations.shutDown(
                     shutdown, info, identity.subject(info, ctx.channel().remoteAddress()));
             ctx.close();
+        } else if (namesOpenLease(message)) {
+            accept.run();
+            ctx.fireChannelRead(Unpooled.wrappedBuffer(received.toByteArray()));
+            ctx.fireUserEventTriggered(Drain.Event.BEGUN);
         } else {
             reject.run();
         }
+    }
+
+    private boolean namesOpenLease(FlomMessage message) {
+        LeaseRequestAttributes lease = message instanceof FlomMessage.LockRequest request ? request.lease() : null;
+        String secret = lease == null ? null : lease.secret();
+        LeaseKey key = secret != null && LeaseSecret.isValid(secret) ? LeaseSecret.keyOf(secret) : null;
+        return key != null && server.conversations.engine().query(table -> table.knowsLease(key, 0));
     }
 
     @Override
@@ -87,7 +118,7 @@ final class ShutdownOnlyConnection extends SimpleChannelInboundHandler<ByteBuf> 
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
+    public void handlerRemoved(ChannelHandlerContext ctx) {
         if (timeout != null) {
             timeout.cancel(false);
         }

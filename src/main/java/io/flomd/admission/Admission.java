@@ -1,0 +1,97 @@
+package io.flomd.admission;
+
+import io.flomd.access.AccessControl;
+import io.flomd.access.AccessSubject;
+import io.flomd.engine.LeaseBounds;
+import io.flomd.engine.LockEngine;
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.Compound;
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockTimes;
+import io.flomd.text.TimeWithUnit;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one step between decoding a lock request and submitting it. It checks the request's values, the access rules, the
+ * table level and the drain, in this order. A request that cannot acquire anything new needs no permission and is
+ * admitted during a drain, because a holder must always be able to weaken and finish what it has. Thread-safe.
+ */
+public record Admission(LockEngine engine, AccessControl access, LeaseBounds bounds) {
+    private static final Verdict ADMITTED = new Verdict.Admitted(LockTimes.NONE);
+
+    /** The lease, number and times of a request. The times are not validated yet, and 0 means none. */
+    public record LeaseTerms(LeaseKey key, long number, long waitMillis, long holdMillis, long keepMillis) {}
+
+    /** Decides a request without a lease. */
+    public Verdict ofConnection(AccessSubject subject, AcquireRequest request, boolean isDraining) {
+        Compound compound = request.compound();
+        boolean isNew = compound == null || !compound.downgrades();
+        return Objects.requireNonNullElse(refusal(subject, request, request, isNew, isDraining), ADMITTED);
+    }
+
+    /**
+     * Decides a request of a lease.
+     *
+     * @param submitted what the table will receive, which differs from the request if that is split into single locks
+     */
+    public Verdict ofLease(AccessSubject subject, AcquireRequest request, AcquireRequest submitted, LeaseTerms terms) {
+        Verdict verdict = invalid(request, terms);
+        if (verdict == null) {
+            // The table does not know a split request by its number.
+            boolean isSplit = !request.equals(submitted);
+            boolean isNew = isSplit || !engine.query(table -> table.knowsLease(terms.key, terms.number));
+            verdict = refusal(
+                    subject,
+                    request,
+                    submitted,
+                    isNew,
+                    engine.isRefusedWhileDraining(terms.key, isSplit ? 0 : terms.number));
+        }
+        return verdict != null
+                ? verdict
+                : new Verdict.Admitted(
+                        new LockTimes(terms.waitMillis * 1_000, terms.holdMillis * 1_000, terms.keepMillis * 1_000));
+    }
+
+    private @Nullable Verdict refusal(
+            AccessSubject subject,
+            AcquireRequest request,
+            AcquireRequest submitted,
+            boolean isNew,
+            boolean isDraining) {
+        for (AcquireRequest lock : request.locks()) {
+            if (isNew && !access.allowsLock(subject, lock)) {
+                return new Verdict.Denied(lock);
+            }
+        }
+        String unsupported = engine.whyUnsupported(submitted);
+        if (unsupported != null) {
+            return new Verdict.Unsupported(unsupported);
+        }
+        return isNew && isDraining ? new Verdict.Draining() : null;
+    }
+
+    private @Nullable Verdict invalid(AcquireRequest request, LeaseTerms terms) {
+        for (AcquireRequest lock : request.locks()) {
+            String instead = LeaseBounds.allowedKeep(terms.keepMillis, terms.holdMillis, lock.resource());
+            if (lock.mayWait() && !lock.mayCreate()) {
+                return new Verdict.Invalid(
+                        "wait", 1, "0 with create=0: a lease cannot wait for another client to create a resource");
+            } else if (instead != null) {
+                return new Verdict.Invalid("keep", terms.keepMillis, instead);
+            }
+        }
+        Verdict verdict = invalid("limit", terms.waitMillis);
+        verdict = verdict == null ? invalid("hold", terms.holdMillis) : verdict;
+        return verdict == null ? invalid("keep", terms.keepMillis) : verdict;
+    }
+
+    private @Nullable Verdict invalid(String parameter, long millis) {
+        long max = bounds.maxHold().toMillis();
+        return millis >= 0 && millis <= max
+                ? null
+                : new Verdict.Invalid(
+                        parameter, millis, "0 to " + max + " ms (flom.lease.max-hold is " + TimeWithUnit.of(max) + ")");
+    }
+}

@@ -1,0 +1,28 @@
+package io.flomd.admission;
+
+import io.flomd.table.AcquireRequest;
+import io.flomd.table.LockTimes;
+
+/** The result of {@link Admission}. Each interface only translates it to its own protocol. */
+public sealed interface Verdict {
+    /** The request may be submitted to the engine. */
+    record Admitted(LockTimes times) implements Verdict {}
+
+    /**
+     * A value is not allowed.
+     *
+     * @param parameter the name of the value in the FLoM protocol
+     * @param value a time in milliseconds, or a flag
+     * @param allowed describes the allowed values
+     */
+    record Invalid(String parameter, long value, String allowed) implements Verdict {}
+
+    /** An access rule denies this lock of the request. */
+    record Denied(AcquireRequest lock) implements Verdict {}
+
+    /** The cluster has not reached the table level that the request needs. */
+    record Unsupported(String reason) implements Verdict {}
+
+    /** The server is shutting down, and accepts no new requests. */
+    record Draining() implements Verdict {}
+}

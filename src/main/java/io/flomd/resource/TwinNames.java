@@ -1,0 +1,49 @@
+package io.flomd.resource;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the names that result from typing the same words with or without a leading or trailing slash. They are separate
+ * locks, although people usually mean the same one.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
+public final class TwinNames {
+    private static final String SLASH = "%2F";
+
+    private TwinNames() {}
+
+    /** Returns the other spellings of the name. They are meant only for lookups, and may not be valid names. */
+    public static List<ResourceName> of(ResourceName name) {
+        if (!name.type().hasModes() && name.type() != ResourceType.SET) {
+            return List.of();
+        }
+        String words = withoutOuterSlashes(name.bytesAsText().replace(SLASH, "/"));
+        String encoded = words.replace("/", SLASH);
+        List<ResourceName> twins = new ArrayList<>(4);
+        if (!words.isEmpty()) {
+            twins.add(ResourceName.ofPath("/" + words));
+            twins.add(
+                    encoded.equals(words)
+                            ? new ResourceName(words, ResourceType.SIMPLE, words, 0)
+                            : ResourceName.ofPath("/" + encoded));
+            twins.add(ResourceName.ofPath("/" + SLASH + encoded + SLASH));
+            twins.add(ResourceName.ofPath("/" + encoded + SLASH));
+            twins.remove(name);
+        }
+        return twins;
+    }
+
+    private static String withoutOuterSlashes(String text) {
+        int begin = 0;
+        int end = text.length();
+        while (begin < end && text.charAt(begin) == '/') {
+            begin++;
+        }
+        while (begin < end && text.charAt(end - 1) == '/') {
+            end--;
+        }
+        return text.substring(begin, end);
+    }
+}
