@@ -1,8 +1,6 @@
 package io.flomd.client;
 
-import io.flomd.resource.ResourceName;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -31,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #unlock()} releases it. Asking for a stronger mode, such as writing while reading, throws an
  * {@link IllegalStateException}, because the thread would wait for itself.
  *
- * <p>If the lock is lost, it no longer counts as held, and the next call of a lock method acquires it again. Each
- * earlier lock call still needs its {@link #unlock()}, which then throws a {@link LockLostException}.
+ * <p>If the lock is lost, all lock methods and {@link #unlock()} throw a {@link LockLostException} until each earlier
+ * lock call has had its unlock. After that, the thread can acquire the lock again.
  */
 public final class FlomLock implements Lock {
     private final FlomClient client;
     private final LockRequest request;
-    private final ThreadLocal<Map<ResourceName, ThreadHold>> holds;
+    private final LockCalls calls;
 
     /**
      * Whether this is the read lock or the write lock of a {@link FlomReadWriteLock}. Such a lock cannot be unlocked
@@ -45,30 +43,20 @@ public final class FlomLock implements Lock {
      */
     private final boolean isSide;
 
-    /**
-     * Creates a view.
-     *
-     * @param holds the locks of each thread, shared by all views of the client
-     */
-    FlomLock(FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, ThreadHold>> holds) {
-        this(client, request, holds, false);
-    }
-
-    private FlomLock(
-            FlomClient client, LockRequest request, ThreadLocal<Map<ResourceName, ThreadHold>> holds, boolean isSide) {
+    FlomLock(FlomClient client, LockRequest request, boolean isSide) {
         if (request.parts().size() > 1) {
             throw new IllegalArgumentException(
                     "a java.util.concurrent.locks.Lock cannot represent several locks; use acquire");
         }
         this.client = client;
         this.request = request.waitingForever().ownedByThread();
-        this.holds = holds;
+        this.calls = new LockCalls(client, FlomLock.class, this.request);
         this.isSide = isSide;
     }
 
     /** Returns this view as the read or write lock of a {@link FlomReadWriteLock}. */
     FlomLock asSide() {
-        return isSide ? this : new FlomLock(client, request, holds, true);
+        return isSide ? this : new FlomLock(client, request, true);
     }
 
     @Override
@@ -110,42 +98,37 @@ public final class FlomLock implements Lock {
             return tryLock(waitTime, unit);
         }
         Duration time = Duration.ofNanos(unit.toNanos(holdTime));
-        ThreadHold hold = current();
-        if (hold != null && hold.covers(request) && hold.request().holdMillis() > 0) {
-            hold.lock().extend(time);
+        ThreadHold hold = calls.reusable();
+        if (hold != null && hold.request().holdMillis() > 0) {
+            hold.held().extend(time);
         }
-        return new FlomLock(client, request.holdFor(time), holds, isSide).tryLock(waitTime, unit);
+        return new FlomLock(client, request.holdFor(time), isSide).tryLock(waitTime, unit);
     }
 
     private boolean isUpgradeOfReader() {
-        ThreadHold hold = isSide ? current() : null;
-        return hold != null && !hold.covers(request);
+        return isSide && calls.reusable() == null && calls.current() != null;
     }
 
     private boolean lockAgain() {
-        ThreadHold hold = current();
-        if (hold == null) {
-            return false;
+        ThreadHold hold = calls.reusable();
+        if (hold != null) {
+            calls.onLock(hold);
+            return true;
         }
-        if (!hold.covers(request)) {
-            throw new IllegalStateException("this thread holds the lock on resource '" + request.resource()
-                    + "' in mode " + describe(hold.request()) + " and requests " + describe(request)
-                    + ": it would wait for itself");
+        ThreadHold weaker = calls.current();
+        if (weaker != null) {
+            throw new IllegalStateException(
+                    "this thread holds the lock on resource '" + request.resource() + "' in mode "
+                            + describe(weaker.request().withMode(weaker.held().mode())) + " and requests "
+                            + describe(request) + ": it would wait for itself");
         }
-        hold.onLock(request.mode());
-        return true;
+        return false;
     }
 
     private static String describe(LockRequest request) {
         return request.mode().name()
                 + (request.quantity() == 1 ? "" : " with quantity " + request.quantity())
                 + (request.element() == null ? "" : " with element " + request.element());
-    }
-
-    /** Returns the current thread's hold on this lock, or null if it has none or the lock is lost. */
-    private @Nullable ThreadHold current() {
-        ThreadHold hold = holds.get().get(request.resource());
-        return hold != null && hold.lock().isHeld() ? hold : null;
     }
 
     private boolean hold(Optional<HeldLock> lock) {
@@ -157,14 +140,7 @@ public final class FlomLock implements Lock {
     }
 
     private void hold(HeldLock lock) {
-        ThreadHold hold = holds.get().get(request.resource());
-        if (hold == null) {
-            hold = new ThreadHold(lock, request);
-            holds.get().put(request.resource(), hold);
-        } else {
-            hold.renew(lock, request);
-        }
-        hold.onLock(request.mode());
+        calls.onLock(new ThreadHold(client, lock, request, lock::release));
     }
 
     /**
@@ -175,20 +151,11 @@ public final class FlomLock implements Lock {
      */
     @Override
     public void unlock() {
-        Map<ResourceName, ThreadHold> all = holds.get();
-        ThreadHold hold = lockedHold();
-        LockLoss loss = hold.onUnlock(request.mode());
-        if (hold.isUnlocked()) {
-            all.remove(request.resource());
-            if (all.isEmpty()) {
-                holds.remove();
-            }
-            hold.lock().release();
-        } else if (isSide) {
-            hold.downgradeToRemainingCalls();
-        }
-        if (loss != null) {
-            throw new LockLostException(request.resource().text(), loss);
+        lockedHold();
+        calls.onUnlock();
+        ThreadHold remaining = isSide ? calls.current() : null;
+        if (remaining != null) {
+            remaining.downgradeToRemainingUses();
         }
     }
 
@@ -197,8 +164,8 @@ public final class FlomLock implements Lock {
      * this lock.
      */
     private ThreadHold lockedHold() {
-        ThreadHold hold = holds.get().get(request.resource());
-        if (hold == null || (isSide && !hold.hasCall(request.mode()))) {
+        ThreadHold hold = calls.current();
+        if (hold == null || (isSide && !calls.hasCallInMode())) {
             throw new IllegalMonitorStateException("this thread does not hold the lock on resource '"
                     + request.resource() + "'" + (hold == null ? "" : " in mode " + request.mode()));
         }
@@ -211,8 +178,8 @@ public final class FlomLock implements Lock {
      * counts as held only if the thread has locked it.
      */
     public boolean isHeld() {
-        ThreadHold hold = current();
-        return hold != null && hold.covers(request) && (!isSide || hold.hasCall(request.mode()));
+        ThreadHold hold = calls.current();
+        return hold != null && hold.held().isHeld() && hold.covers(request) && (!isSide || calls.hasCallInMode());
     }
 
     /**
@@ -221,7 +188,7 @@ public final class FlomLock implements Lock {
      * @throws IllegalMonitorStateException if the current thread has not locked it
      */
     public void onLost(Consumer<LockLoss> listener) {
-        lockedHold().lock().onLost(listener);
+        lockedHold().held().onLost(listener);
     }
 
     @Override

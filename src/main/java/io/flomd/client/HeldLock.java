@@ -45,7 +45,7 @@ public final class HeldLock implements AutoCloseable {
      * The owning thread's {@linkplain ThreadTask#losses() loss counter}, which also identifies that thread. Null if no
      * thread owns the lock.
      */
-    private final @Nullable AtomicInteger lossesOfThread;
+    final @Nullable AtomicInteger lossesOfThread;
 
     private final HolderState state = new HolderState();
     private volatile LockMode mode;
@@ -309,6 +309,17 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
+     * Like {@link #keepFor}, but waits for the server's confirmation for as long as the lease lives.
+     *
+     * @return false if the lock was lost before a server confirmed the time
+     * @throws FlomException if the server refuses the time
+     */
+    public boolean tryKeepFor(Duration time) {
+        keepFor(time);
+        return handle.awaitRecorded(false);
+    }
+
+    /**
      * Changes the lock to a weaker mode atomically, so that no other client can acquire it in between. For example, a
      * writer becomes a reader with {@link LockMode#PR}. The lock keeps its fencing token and its hold times. If it
      * consists of several locks, all those that have modes are changed.
@@ -477,15 +488,6 @@ public final class HeldLock implements AutoCloseable {
 
     private boolean isRelatedTo(ResourceName other) {
         return resource().isSameOrBelow(other) || other.isSameOrBelow(resource());
-    }
-
-    /**
-     * Whether a thread owns this lock.
-     *
-     * @param losses the {@linkplain ThreadTask#losses() loss counter} that identifies the thread
-     */
-    boolean isOwnedBy(AtomicInteger losses) {
-        return lossesOfThread == losses;
     }
 
     /** Detaches the lock from this client without releasing it at the server, for {@link FlomClient#leave}. */

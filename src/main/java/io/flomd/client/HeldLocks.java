@@ -4,7 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.resource.ResourceName;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -16,13 +18,28 @@ final class HeldLocks {
     @GuardedBy("this")
     private boolean closed;
 
+    /** The locks that threads own, by the loss counter that identifies the thread. */
+    @GuardedBy("this")
+    private final Map<AtomicInteger, NameIndex<HeldLock>> ofThreads = new WeakHashMap<>();
+
     /** Registers a lock. Returns false if the client is closed. */
     synchronized boolean add(HeldLock lock) {
-        return !closed && locks.add(lock);
+        if (closed) {
+            return false;
+        }
+        if (lock.lossesOfThread != null) {
+            NameIndex<HeldLock> index = ofThreads.computeIfAbsent(lock.lossesOfThread, thread -> new NameIndex<>());
+            lock.parts().forEach(part -> index.add(part.resource(), lock));
+        }
+        return locks.add(lock);
     }
 
     synchronized void remove(HeldLock lock) {
         locks.remove(lock);
+        NameIndex<HeldLock> index = ofThreads.get(lock.lossesOfThread);
+        if (index != null) {
+            lock.parts().forEach(part -> index.remove(part.resource(), lock));
+        }
     }
 
     /** Stops accepting locks, and returns those that are currently held. */
@@ -41,9 +58,12 @@ final class HeldLocks {
 
     /** Returns a lock of the current thread that conflicts with the request, or null if there is none. */
     synchronized @Nullable HeldLock blockerInThread(LockRequest request) {
-        AtomicInteger thread = ThreadTask.losses();
-        for (HeldLock lock : locks) {
-            if (lock.isOwnedBy(thread) && lock.excludes(request)) {
+        NameIndex<HeldLock> index = ofThreads.get(ThreadTask.losses());
+        if (index == null) {
+            return null;
+        }
+        for (HeldLock lock : index.overlapping(request.resource())) {
+            if (lock.excludes(request)) {
                 return lock;
             }
         }

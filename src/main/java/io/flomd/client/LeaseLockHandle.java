@@ -247,8 +247,7 @@ final class LeaseLockHandle implements LockHandle {
     }
 
     private LockLoss holdTimeExpired() {
-        return new LockLoss(
-                LockLoss.Kind.CLOSED_BY_SERVER, "its hold time of " + request.holdMillis() + " ms has expired");
+        return Losses.endOfHoldTime(request);
     }
 
     /** Handles the loss of the lease: a held lock is lost, and a waiting request is repeated in a new lease. */

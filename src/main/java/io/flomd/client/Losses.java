@@ -7,7 +7,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns a server's notices of lost locks into descriptions for people. */
 final class Losses {
+    private static final String HOLD_TIME = "its hold time of ";
+
     private Losses() {}
+
+    static LockLoss endOfHoldTime(LockRequest request) {
+        return new LockLoss(LockLoss.Kind.CLOSED_BY_SERVER, HOLD_TIME + request.holdMillis() + " ms has expired");
+    }
+
+    static boolean isEndOfHoldTime(LockLoss loss) {
+        return loss.detail().startsWith(HOLD_TIME);
+    }
 
     /**
      * Describes the loss of a lock of this request.

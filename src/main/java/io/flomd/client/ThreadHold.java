@@ -1,125 +1,126 @@
 package io.flomd.client;
 
 import io.flomd.resource.LockMode;
-import java.util.ArrayList;
+import io.flomd.resource.ResourceName;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reentrancy state of one thread for one {@link FlomLock}: the held lock, and the lock calls that have not been
- * unlocked yet. Not thread-safe.
+ * A lock in the {@link HoldRecord} of the thread that acquired it. It is released when its last use ends.
+ *
+ * <p><b>Internal:</b> public only for the Spring Boot starter.
  */
-final class ThreadHold {
+public final class ThreadHold implements HoldRecord.Held {
+    private final FlomClient client;
+    private final HeldLock lock;
+    private final LockRequest request;
+    private final Runnable release;
+    private final LossInterrupt interrupt;
+    private final HoldRecord<ThreadHold> holds;
+
     /**
-     * A lock call that awaits its unlock.
+     * Wraps a lock that the current thread has just acquired. The caller must {@link #enter} it next.
      *
-     * @param loss set if the lock was lost and acquired again since this call; otherwise null
+     * @param release releases the lock; it may be called more than once
      */
-    private record LockCall(LockMode mode, @Nullable LockLoss loss) {}
-
-    private final List<LockCall> calls = new ArrayList<>();
-    private HeldLock lock;
-    private LockRequest request;
-
-    ThreadHold(HeldLock lock, LockRequest request) {
+    public ThreadHold(FlomClient client, HeldLock lock, LockRequest request, Runnable release) {
+        this.client = client;
         this.lock = lock;
         this.request = request;
+        this.release = release;
+        this.interrupt = new LossInterrupt(lock, true);
+        this.holds = recordOf(client);
+        client.holds.set(holds);
     }
 
-    HeldLock lock() {
+    /** Returns what the current thread holds through this client. */
+    public static HoldRecord<ThreadHold> recordOf(FlomClient client) {
+        HoldRecord<ThreadHold> known = client.holds.get();
+        return known == null ? new HoldRecord<>() : known;
+    }
+
+    public HeldLock held() {
         return lock;
     }
 
-    /** Returns the request with which the lock was acquired, adjusted for any downgrade. */
-    LockRequest request() {
+    /** Returns the request with which the lock was acquired. */
+    public LockRequest request() {
         return request;
     }
 
-    /**
-     * Replaces a lost lock with the one that the thread has just acquired. The old lock is released, because a server
-     * may still consider it held.
-     */
-    void renew(HeldLock newLock, LockRequest newRequest) {
-        LockLoss loss = releaseLost();
-        calls.replaceAll(call -> new LockCall(call.mode, loss));
-        lock = newLock;
-        request = newRequest;
+    public LossInterrupt interrupt() {
+        return interrupt;
     }
 
-    private LockLoss releaseLost() {
-        try {
-            lock.release();
-        } catch (LockLostException e) {
-            return e.loss();
-        } catch (FlomException unsent) {
-            // The server releases the lock when it notices the disconnect.
+    @Override
+    public List<ResourceName> names() {
+        return lock.parts().stream().map(HeldLock::resource).toList();
+    }
+
+    @Override
+    public boolean covers(LockRequest part) {
+        return request.quantity() >= part.quantity()
+                && (part.element() == null || lock.elements().contains(part.element()))
+                && lock.parts().stream()
+                        .anyMatch(held -> part.resource().isSameOrBelow(held.resource())
+                                && held.mode().covers(part.mode()));
+    }
+
+    @Override
+    public @Nullable LockLoss loss() {
+        return lock.isHeld() ? null : Objects.requireNonNullElse(lock.loss(), LockLoss.UNCONFIRMED);
+    }
+
+    @Override
+    public long token() {
+        return lock.token().orElse(0);
+    }
+
+    /** Throws a {@link LockLostException} if the lock is lost, or no server confirms it after this host has slept. */
+    public void requireHeld() {
+        LockLoss loss = loss();
+        if (loss != null) {
+            throw new LockLostException(lock.resource().text(), loss);
         }
-        return LockLoss.UNCONFIRMED;
     }
 
-    void onLock(LockMode mode) {
-        calls.add(new LockCall(mode, null));
+    /** Begins a use that needs this mode. */
+    public void enter(LockMode mode) {
+        holds.enter(new HoldRecord.Use<>(this, mode));
     }
 
-    /**
-     * Removes the most recent lock call with this mode. If no call has this mode, removes the most recent call.
-     *
-     * @return the loss of the lock since that call, or null if it was held throughout
-     */
-    @Nullable
-    LockLoss onUnlock(LockMode mode) {
-        int index = lastCall(mode);
-        LockCall ended = calls.remove(index < 0 ? calls.size() - 1 : index);
-        LockLoss known = lock.loss();
-        return known == null ? ended.loss : known;
-    }
-
-    private int lastCall(LockMode mode) {
-        int index = calls.size() - 1;
-        while (index >= 0 && calls.get(index).mode != mode) {
-            index--;
+    /** Ends a use. The last one releases the lock, with the exceptions of {@link HeldLock#release}. */
+    public void leave(LockMode mode) {
+        if (holds.leave(new HoldRecord.Use<>(this, mode))) {
+            if (holds.isEmpty() && client.holds.get() == holds) {
+                client.holds.remove();
+            }
+            release.run();
         }
-        return index;
     }
 
-    boolean hasCall(LockMode mode) {
-        return lastCall(mode) >= 0;
+    /** If the lock is lost, frees the parts that the server still keeps and throws. The loss stays in the record. */
+    public void reportLoss() {
+        LockLoss loss = lock.loss();
+        if (loss != null) {
+            release.run();
+            throw new LockLostException(lock.resource().text(), loss);
+        }
     }
 
-    boolean isUnlocked() {
-        return calls.isEmpty();
-    }
-
-    /** Whether the held lock satisfies the mode, quantity and element of the other request. */
-    boolean covers(LockRequest other) {
-        return request.mode().covers(other.mode())
-                && request.quantity() >= other.quantity()
-                && (other.element() == null || lock.elements().contains(other.element()));
-    }
-
-    /** Downgrades the lock to the weakest mode that satisfies all remaining lock calls. */
-    void downgradeToRemainingCalls() {
-        LockMode needed = neededMode();
-        if (needed == request.mode()
-                || !request.mode().covers(needed)
-                || !request.resource().type().hasModes()) {
+    /** Downgrades the lock to the weakest mode that satisfies its remaining uses. */
+    void downgradeToRemainingUses() {
+        LockMode needed = holds.neededMode(this);
+        if (needed == lock.mode()
+                || !lock.mode().covers(needed)
+                || !lock.resource().type().hasModes()) {
             return;
         }
-        request = request.withMode(needed);
         try {
             lock.downgrade(needed);
         } catch (FlomException lostOrRefused) {
-            // The failure is safe to ignore. If the lock is lost, the next unlock reports that. If the server refused
-            // the downgrade, the lock stays held in its stronger mode.
+            // If the lock is lost, the next unlock reports that. If the server refused, it keeps its stronger mode.
         }
-    }
-
-    private LockMode neededMode() {
-        for (LockMode mode : LockMode.values()) {
-            if (calls.stream().allMatch(call -> mode.covers(call.mode))) {
-                return mode;
-            }
-        }
-        return LockMode.EX;
     }
 }

@@ -1,10 +1,13 @@
 package io.flomd.spring;
 
 import io.flomd.client.FlomClient;
+import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
+import io.flomd.client.LossInterrupt;
 import io.flomd.resource.TextName;
+import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +20,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * A ShedLock provider that is backed by flomd. The starter auto-configures one if ShedLock is on the class path.
  *
  * <p>A job named {@code report} locks the resource {@code /shedlock/report}. If a process dies, its locks are released
- * when its lease expires, even if {@code lockAtMostFor} is longer. Thread-safe.
+ * when its lease expires, even if {@code lockAtMostFor} is longer. A job that loses its lock before
+ * {@code lockAtMostFor} is therefore interrupted. Thread-safe.
  */
 public final class FlomLockProvider implements ExtensibleLockProvider {
     private static final String PARENT = "shedlock";
@@ -64,7 +68,11 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
         if (configuration.getLockAtLeastFor().toMillis() > 0) {
             request = request.keepFor(configuration.getLockAtLeastFor());
         }
-        return client.tryAcquireUninterruptibly(request).map(lock -> new JobLock(configuration, lock, atMost));
+        return client.tryAcquireUninterruptibly(request).map(lock -> {
+            LossInterrupt interrupt = new LossInterrupt(lock.held(), false);
+            interrupt.start();
+            return new JobLock(configuration, lock, interrupt, atMost);
+        });
     }
 
     /** ShedLock allows a time of zero, which flomd does not. */
@@ -75,17 +83,20 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
     /** The lock of one run of a ShedLock job. */
     private static final class JobLock extends AbstractSimpleLock {
         private final ObservedLock lock;
+        private final LossInterrupt interrupt;
         private final JobEnd atMost;
 
-        JobLock(LockConfiguration configuration, ObservedLock lock, JobEnd atMost) {
+        JobLock(LockConfiguration configuration, ObservedLock lock, LossInterrupt interrupt, JobEnd atMost) {
             super(configuration);
             this.lock = lock;
+            this.interrupt = interrupt;
             this.atMost = atMost;
         }
 
         /** Releases the lock without reporting a loss, because an exception here would hide the job's own exception. */
         @Override
         protected void doUnlock() {
+            interrupt.stop();
             lock.releaseQuietly();
         }
 
@@ -96,16 +107,28 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
                 return Optional.empty();
             }
             try {
-                if (atMost == JobEnd.CONFIGURED) {
-                    held.extend(atLeastOneMilli(next.getLockAtMostFor()));
-                }
-                if (next.getLockAtLeastFor().toMillis() > 0) {
-                    held.keepFor(next.getLockAtLeastFor());
+                if (!isConfirmed(held, next)) {
+                    if (!held.isHeld()) {
+                        return Optional.empty();
+                    }
+                    // After an empty result, ShedLock would never unlock the lock, which is still held.
+                    throw new FlomException(
+                            ReturnCode.NETWORK_TIMEOUT,
+                            "resource '" + held.resource() + "': no server confirmed the extension");
                 }
             } catch (LockLostException e) {
                 return Optional.empty();
             }
-            return Optional.of(new JobLock(next, lock, atMost));
+            return Optional.of(new JobLock(next, lock, interrupt, atMost));
+        }
+
+        private boolean isConfirmed(HeldLock held, LockConfiguration next) {
+            Duration atLeast = next.getLockAtLeastFor();
+            if (atMost != JobEnd.CONFIGURED) {
+                return held.tryKeepFor(atLeastOneMilli(atLeast));
+            }
+            return held.tryExtend(atLeastOneMilli(next.getLockAtMostFor()))
+                    && (atLeast.toMillis() == 0 || held.tryKeepFor(atLeast));
         }
     }
 }

@@ -49,4 +49,10 @@ public class FlomLocksAutoConfiguration {
     static BeanPostProcessor flomLockedTransactions() {
         return new LockedTransactions();
     }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static LockedCallbacks flomLockedCallbacks() {
+        return new LockedCallbacks();
+    }
 }

@@ -2,9 +2,13 @@ package io.flomd.spring;
 
 import io.flomd.client.FlomClient;
 import io.flomd.client.LockRequest;
+import io.flomd.client.NameIndex;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The minimum hold times ({@link Locked#keepFor}) of the locked method calls that a thread has completed.
@@ -13,15 +17,23 @@ import java.util.List;
  * never reach the server. The client must therefore enforce these times itself. Not thread-safe.
  */
 final class KeepTimes {
-    private record Kept(FlomClient client, LockRequest request, long endNanos) {}
+    private record Kept(FlomClient client, ResourceName name, LockMode mode) {}
 
-    private final List<Kept> kept = new ArrayList<>(0);
+    private final NameIndex<Kept> index = new NameIndex<>();
+
+    /** When each keep time ends, in the order of the calls. */
+    private final Map<Kept, Long> endNanos = new LinkedHashMap<>();
 
     /** Records the minimum hold time of the request, if it has one. */
     void add(FlomClient client, LockRequest request, long beginNanos) {
         if (request.keepMillis() > 0) {
             long nanos = Duration.ofMillis(request.keepMillis()).toNanos();
-            kept.add(new Kept(client, request, beginNanos + nanos));
+            for (LockRequest part : request.parts()) {
+                Kept kept = new Kept(client, part.resource(), part.mode());
+                Long earlier = endNanos.remove(kept);
+                endNanos.put(kept, beginNanos + (earlier == null ? nanos : Math.max(nanos, earlier - beginNanos)));
+                index.add(kept.name, kept);
+            }
         }
     }
 
@@ -31,17 +43,26 @@ final class KeepTimes {
      */
     Duration remaining(FlomClient client, List<LockRequest> parts) {
         long now = System.nanoTime();
-        kept.removeIf(one -> one.endNanos - now <= 0);
+        forgetEnded(now);
         long nanos = 0;
-        for (Kept one : kept) {
-            for (LockRequest part : one.request.parts()) {
-                if (one.client == client
-                        && parts.stream()
-                                .anyMatch(asked -> LockSelection.blocks(part.resource(), part.mode(), asked))) {
-                    nanos = Math.max(nanos, one.endNanos - now);
+        for (LockRequest asked : parts) {
+            for (Kept kept : index.overlapping(asked.resource())) {
+                if (kept.client == client && !kept.mode.isCompatibleWith(asked.mode())) {
+                    nanos = Math.max(nanos, endNanos.getOrDefault(kept, now) - now);
                 }
             }
         }
         return Duration.ofNanos(nanos);
+    }
+
+    private void forgetEnded(long now) {
+        for (var entries = endNanos.entrySet().iterator(); entries.hasNext(); ) {
+            Map.Entry<Kept, Long> oldest = entries.next();
+            if (oldest.getValue() - now > 0) {
+                return;
+            }
+            index.remove(oldest.getKey().name, oldest.getKey());
+            entries.remove();
+        }
     }
 }

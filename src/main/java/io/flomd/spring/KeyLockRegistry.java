@@ -1,11 +1,13 @@
 package io.flomd.spring;
 
+import io.flomd.client.ThreadHold;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TextName;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
@@ -18,12 +20,8 @@ abstract class KeyLockRegistry<L extends Lock> implements RenewableLockRegistry<
 
     final ObservedClient client;
     final boolean interruptsOnLoss;
-    /**
-     * The locks that each thread has locked and not yet unlocked, including lost ones. The field is not static, so that
-     * its contents are garbage collected with the registry.
-     */
-    @SuppressWarnings("ThreadLocalUsage")
-    final ThreadLocal<Map<ResourceName, RegistryLock.Hold>> holds = ThreadLocal.withInitial(HashMap::new);
+    /** Lost locks for which {@code tryLock} has returned false. See {@link RegistryLock}. */
+    final Set<ThreadHold> refused = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final String name;
 

@@ -4,9 +4,9 @@ import io.flomd.client.DeadlockException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
+import io.flomd.client.ThreadHold;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.spring.ThreadLocks.SharedLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +38,7 @@ final class LockSelection {
     private final LockedMethod method;
     private final LockRequest request;
     /** The locks that the call will use: existing locks of the thread, and any that are acquired for it. */
-    private final List<SharedLock> used = new ArrayList<>(2);
+    private final List<ThreadHold> used = new ArrayList<>(2);
 
     LockSelection(ThreadLocks thread, ObservedClient client, LockedMethod method, LockRequest request) {
         this.thread = thread;
@@ -49,7 +49,9 @@ final class LockSelection {
 
     /** Returns the locks of the call, or null if the method must be skipped. */
     @Nullable
-    List<SharedLock> select() throws InterruptedException {
+    List<ThreadHold> select() throws InterruptedException {
+        // Report a loss before any wait.
+        request.parts().forEach(this::covering);
         List<LockRequest> outsideCalls = request.parts().stream()
                 .filter(part -> !thread.isWithinCall(client.client, part))
                 .toList();
@@ -81,7 +83,7 @@ final class LockSelection {
     private List<ResourceName> reuseCoveringLocks() {
         List<ResourceName> missing = new ArrayList<>();
         for (LockRequest part : request.parts()) {
-            SharedLock lock = covering(part);
+            ThreadHold lock = covering(part);
             if (lock == null) {
                 missing.add(part.resource());
             } else if (!used.contains(lock)) {
@@ -104,24 +106,21 @@ final class LockSelection {
     }
 
     /**
-     * Returns the thread's newest lock that covers this part of the request, or null. Locks of running calls are
+     * Returns the thread's closest lock that covers this part of the request, or null. Locks of running calls are
      * preferred.
      */
-    private @Nullable SharedLock covering(LockRequest part) {
-        SharedLock found = null;
-        for (SharedLock lock : thread.locks) {
-            if (lock.observed.client == client.client
-                    && (isUsedByCall(lock) || !isUsedByCall(found))
-                    && lock.held().parts().stream().anyMatch(held -> covers(held, part))
-                    && lock.held().isHeld()) {
+    private @Nullable ThreadHold covering(LockRequest part) {
+        ThreadHold found = null;
+        for (ThreadHold lock : ThreadHold.recordOf(client.client).covering(part)) {
+            if (isUsedByCall(lock) || !isUsedByCall(found)) {
                 found = lock;
             }
         }
         return found;
     }
 
-    private static boolean isUsedByCall(@Nullable SharedLock lock) {
-        return lock != null && lock.call != null;
+    private boolean isUsedByCall(@Nullable ThreadHold lock) {
+        return lock != null && thread.outermostCall(lock) != null;
     }
 
     /**
@@ -129,15 +128,15 @@ final class LockSelection {
      * hold time, just as it would outside a transaction.
      */
     private void extendHoldTimes() {
-        for (SharedLock lock : used) {
-            if (lock.call == null && lock.hasHoldTime && request.holdMillis() > 0) {
+        for (ThreadHold lock : used) {
+            if (!isUsedByCall(lock) && lock.request().holdMillis() > 0 && request.holdMillis() > 0) {
                 lock.held().extend(Duration.ofMillis(request.holdMillis()));
             }
         }
     }
 
-    private @Nullable List<SharedLock> acquireBeside(LockRequest missing) throws InterruptedException {
-        clearPartlyLostLocks(missing);
+    private @Nullable List<ThreadHold> acquireBeside(LockRequest missing) throws InterruptedException {
+
         List<HeldLock> own = ownLocks(missing);
         boolean isUpgrade = own.stream().anyMatch(held -> blocks(held, missing));
         if (own.size() > MAX_BESIDE) {
@@ -156,9 +155,9 @@ final class LockSelection {
      *
      * @param reportsDeadlock whether a deadlock is thrown even if the method may be skipped
      */
-    private @Nullable List<SharedLock> acquire(LockRequest asked, boolean reportsDeadlock) throws InterruptedException {
+    private @Nullable List<ThreadHold> acquire(LockRequest asked, boolean reportsDeadlock) throws InterruptedException {
         try {
-            used.add(add(client.acquire(asked), asked));
+            used.add(client.acquire(asked).toHold(asked));
             return used;
         } catch (LockNotAcquiredException e) {
             if (method.onBusy == Locked.OnBusy.THROW
@@ -171,34 +170,6 @@ final class LockSelection {
         }
     }
 
-    private SharedLock add(ObservedLock granted, LockRequest asked) {
-        SharedLock lock = new SharedLock(thread, granted, asked.holdMillis() > 0);
-        thread.locks.add(lock);
-        return lock;
-    }
-
-    /**
-     * Handles compound locks of the thread that are partly lost and conflict with the request. The server keeps their
-     * remaining parts until they are released, so the request would wait forever. If a running call uses such a lock,
-     * this method throws an exception for the loss. Otherwise it releases the lock.
-     */
-    private void clearPartlyLostLocks(LockRequest asked) {
-        for (SharedLock lock : thread.locks) {
-            List<HeldLock> parts = lock.held().parts();
-            if (lock.observed.client != client.client
-                    || parts.size() == 1
-                    || lock.held().loss() == null) {
-                continue;
-            }
-            if (parts.stream().anyMatch(held -> blocks(held, asked))) {
-                if (lock.call != null) {
-                    lock.observed.requireHeld();
-                }
-                lock.observed.releaseQuietly();
-            }
-        }
-    }
-
     /**
      * Returns the thread's locks on the request's names and on paths above and below them. The request lists these
      * locks, so that the server lets it overtake waiting requests that are blocked by them. If there are too many to
@@ -206,9 +177,10 @@ final class LockSelection {
      */
     private List<HeldLock> ownLocks(LockRequest asked) {
         List<LockRequest> parts = asked.parts();
-        List<HeldLock> own = thread.locks.stream()
-                .filter(lock ->
-                        lock.observed.client == client.client && lock.held().loss() == null)
+        List<HeldLock> own = parts.stream()
+                .flatMap(part -> ThreadHold.recordOf(client.client).overlapping(part.resource()).stream())
+                .distinct()
+                .filter(lock -> lock.held().loss() == null)
                 .flatMap(lock -> lock.held().parts().stream())
                 .filter(held -> held.token().isPresent()
                         && parts.stream().anyMatch(part -> overlap(held.resource(), part.resource())))
@@ -226,7 +198,7 @@ final class LockSelection {
         Duration time = Duration.ofMillis(request.keepMillis());
         boolean isExact =
                 used.stream().flatMap(lock -> lock.held().parts().stream()).allMatch(this::isRequested);
-        SharedLock keeper = isExact ? null : tryAcquireKeeper();
+        ThreadHold keeper = isExact ? null : tryAcquireKeeper();
         if (keeper == null) {
             // The server refuses the separate lock if the minimum hold time of an earlier call already blocks these
             // names. In that case, do not apply a minimum hold time to the thread's broader locks.
@@ -236,14 +208,14 @@ final class LockSelection {
                             .isZero()) {
                 used.forEach(lock -> lock.held().keepFor(time));
             }
-        } else if (used.stream().allMatch(LockSelection::isUsedByCall)) {
+        } else if (used.stream().allMatch(this::isUsedByCall)) {
             // Hold the separate lock until the enclosing call returns, so that further nested calls can extend its
             // minimum hold time.
             used.stream()
-                    .map(lock -> Objects.requireNonNull(lock.call))
+                    .map(lock -> Objects.requireNonNull(thread.outermostCall(lock)))
                     .max(Comparator.comparingInt(call -> call.depth))
                     .orElseThrow()
-                    .own(keeper);
+                    .adopt(keeper);
         } else {
             used.add(keeper);
         }
@@ -259,24 +231,21 @@ final class LockSelection {
      * Acquires an additional lock whose only purpose is to carry the minimum hold time. Returns null if it is not
      * granted immediately.
      */
-    private @Nullable SharedLock tryAcquireKeeper() throws InterruptedException {
+    private @Nullable ThreadHold tryAcquireKeeper() throws InterruptedException {
         List<HeldLock> own = ownLocks(request);
         if (own.size() > MAX_BESIDE) {
             return null;
         }
         LockRequest asked = method.requestToKeep(
                         request.parts().stream().map(LockRequest::resource).toList())
+                .keepFor(Duration.ofMillis(request.keepMillis()))
                 .beside(own.toArray(HeldLock[]::new));
         try {
-            return add(client.acquire(asked), asked);
+            return client.acquire(asked).toHold(asked);
         } catch (LockNotAcquiredException e) {
             // The names are busy, or the server is too old to support "beside".
             return null;
         }
-    }
-
-    private static boolean covers(HeldLock held, LockRequest part) {
-        return part.resource().isSameOrBelow(held.resource()) && held.mode().covers(part.mode());
     }
 
     private static boolean blocks(HeldLock held, LockRequest asked) {
@@ -284,7 +253,7 @@ final class LockSelection {
     }
 
     /** Whether a lock with this name and mode conflicts with the given single-lock request. */
-    static boolean blocks(ResourceName name, LockMode mode, LockRequest part) {
+    private static boolean blocks(ResourceName name, LockMode mode, LockRequest part) {
         return overlap(name, part.resource()) && !mode.isCompatibleWith(part.mode());
     }
 

@@ -16,9 +16,10 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
     private static final long serialVersionUID = 1L;
     /**
      * Runs before the transaction advisor, so that the lock surrounds the transaction and the next holder sees
-     * committed changes.
+     * committed changes. The advisor of spring-retry has the same order but is registered earlier, so each attempt
+     * acquires the lock.
      */
-    private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
+    private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 1;
 
     final transient LockedMethods methods;
     private final transient ConfigurableBeanFactory beans;

@@ -1,6 +1,9 @@
 package io.flomd.spring;
 
+import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
+import io.flomd.client.ThreadHold;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -64,19 +67,44 @@ final class LockedInterceptor implements MethodInterceptor {
         }
         ObservedClient client = client(locked);
         LockRequest request = locked.request(target, call.getArguments());
-        ThreadLocks thread = ThreadLocks.ofThread();
-        List<ThreadLocks.Transaction> callerTransactions = activeTransactions();
-        List<ThreadLocks.SharedLock> locks = select(new LockSelection(thread, client, locked, request), request);
-        if (locks == null) {
+        ThreadLocks.Call running = begin(client, locked, request);
+        if (running == null) {
             return locked.skipped();
         }
-        try (ThreadLocks.Call running =
-                thread.begin(client.client, request, locks, locked.onLost, callerTransactions)) {
+        Object result = null;
+        boolean hasReturned = false;
+        try (running) {
             try {
-                return awaitEnd(call.proceed());
+                result = awaitEnd(call.proceed());
             } finally {
                 running.onReturn(activeTransactions());
             }
+            hasReturned = true;
+            keepAfterSuccess(client, locked, request, running);
+        } catch (LockLostException e) {
+            // A loss after the method's own commit has affected nothing, and ObservedClient has logged it.
+            if (!hasReturned || !running.hasCommittedWholly()) {
+                throw running.hasCommitted() ? new LockLostAfterCommitException(e) : e;
+            }
+        }
+        return result;
+    }
+
+    /** Obtains the locks and registers the call. Returns null if the method must be skipped. */
+    private static ThreadLocks.@Nullable Call begin(ObservedClient client, LockedMethod locked, LockRequest request) {
+        ThreadLocks thread = ThreadLocks.ofThread();
+        List<ThreadLocks.Transaction> callerTransactions = activeTransactions();
+        List<ThreadHold> locks = select(new LockSelection(thread, client, locked, request), request);
+        return locks == null ? null : thread.begin(client.client, request, locks, locked.onLost, callerTransactions);
+    }
+
+    /** Applies the rest of a retried method's keep time, as an empty nested call would. */
+    private static void keepAfterSuccess(
+            ObservedClient client, LockedMethod locked, LockRequest request, ThreadLocks.Call running) {
+        Duration rest = locked.keepAfterSuccess().minusNanos(System.nanoTime() - running.beginNanos);
+        ThreadLocks.Call keeping = rest.toMillis() > 0 ? begin(client, locked, request.keepFor(rest)) : null;
+        if (keeping != null) {
+            keeping.close();
         }
     }
 
@@ -90,7 +118,7 @@ final class LockedInterceptor implements MethodInterceptor {
      * @throws CancellationException if the thread is interrupted, because most methods do not declare
      *     {@link InterruptedException}
      */
-    private static @Nullable List<ThreadLocks.SharedLock> select(LockSelection selection, LockRequest request) {
+    private static @Nullable List<ThreadHold> select(LockSelection selection, LockRequest request) {
         try {
             return selection.select();
         } catch (InterruptedException e) {

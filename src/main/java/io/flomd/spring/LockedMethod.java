@@ -3,6 +3,7 @@ package io.flomd.spring;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TextName;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -19,14 +20,18 @@ import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
@@ -55,6 +60,28 @@ final class LockedMethod {
             "java.util.concurrent.Future",
             "org.springframework.http.HttpEntity");
 
+    /** Types of beans whose work runs after their {@code @Bean} method has returned. */
+    private static final List<String> RUNNERS = List.of(
+            "java.lang.Runnable",
+            "java.util.function.Consumer",
+            "java.util.function.Function",
+            "java.util.function.Supplier",
+            "org.springframework.beans.factory.SmartInitializingSingleton",
+            "org.springframework.boot.ApplicationRunner",
+            "org.springframework.boot.CommandLineRunner",
+            "org.springframework.context.ApplicationListener");
+
+    private static final List<String> CALLBACKS =
+            List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
+
+    private static final List<String> RETRIES = List.of(
+            "io.github.resilience4j.retry.annotation.Retry",
+            "org.springframework.resilience.annotation.Retryable",
+            "org.springframework.retry.annotation.Retryable");
+
+    static final String CALLBACK_MESSAGE =
+            "Spring calls init and destroy methods without the proxy, so the method would run without the lock; call a locked method of another bean from it";
+
     private static final Map<Class<?>, Object> EMPTY_RESULTS = Map.of(
             Optional.class, Optional.empty(),
             OptionalInt.class, OptionalInt.empty(),
@@ -71,6 +98,7 @@ final class LockedMethod {
     private final Duration wait;
     private final @Nullable Duration hold;
     private final @Nullable Duration keep;
+    private final boolean isRetried;
 
     /**
      * Parses and validates the annotation.
@@ -85,6 +113,7 @@ final class LockedMethod {
         this.client = resolve(locked.client());
         this.onBusy = locked.onBusy();
         this.onLost = locked.onLost();
+        this.isRetried = hasAny(method, RETRIES) || hasAny(method.getDeclaringClass(), RETRIES);
         try {
             Duration given = duration("waitFor", locked.waitFor());
             this.wait = given != null ? given : onBusy == Locked.OnBusy.SKIP ? Duration.ZERO : DEFAULT_WAIT;
@@ -98,7 +127,10 @@ final class LockedMethod {
             for (String other : locked.and()) {
                 addName(other, resources);
             }
-            request(resources);
+            LockRequest sample = request(resources);
+            if (keep != null) {
+                sample.keepFor(keep);
+            }
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("@Locked on " + method + ": " + e.getMessage(), e);
         }
@@ -126,6 +158,35 @@ final class LockedMethod {
             throw new IllegalArgumentException(
                     "a private, static or final method would run without the lock, because a proxy cannot intercept it");
         }
+        if (hasAny(method, CALLBACKS)
+                || overrides(InitializingBean.class, "afterPropertiesSet")
+                || overrides(DisposableBean.class, "destroy")) {
+            throw new IllegalArgumentException(CALLBACK_MESSAGE);
+        }
+        Class<?> result = method.getReturnType();
+        if (AnnotatedElementUtils.hasAnnotation(method, Bean.class)
+                && (isAny(result, RUNNERS) || result == InitializingBean.class)) {
+            throw new IllegalArgumentException("the lock would cover only the creation of the " + result.getSimpleName()
+                    + ", not its work; lock the method that does the work");
+        }
+    }
+
+    private boolean overrides(Class<?> type, String name) {
+        return type.isAssignableFrom(method.getDeclaringClass())
+                && method.getName().equals(name)
+                && method.getParameterCount() == 0;
+    }
+
+    private static boolean hasAny(AnnotatedElement element, List<String> annotations) {
+        return annotations.stream()
+                .anyMatch(MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)::isPresent);
+    }
+
+    /**
+     * Returns the keep time of a retried method, or zero. A failed attempt is not kept, or it would block the next one.
+     */
+    Duration keepAfterSuccess() {
+        return isRetried && keep != null ? keep : Duration.ZERO;
     }
 
     /**
@@ -269,7 +330,7 @@ final class LockedMethod {
         request = Objects.requireNonNull(request)
                 .withReason(resolve(locked.reason()))
                 .ownedByThread();
-        return keep == null ? request : request.keepFor(keep);
+        return keep == null || isRetried ? request : request.keepFor(keep);
     }
 
     /** The value of {@code #root} in a lock name. It has the same properties as in Spring's cache annotations. */

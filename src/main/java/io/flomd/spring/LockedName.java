@@ -3,11 +3,15 @@ package io.flomd.spring;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TextName;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.convert.ConversionFailedException;
 import org.springframework.core.convert.TypeDescriptor;
@@ -36,6 +40,9 @@ final class LockedName {
 
     /** Maximum length of a second name. A longer one might not fit into the request. */
     private static final int MAX_COMMON_BYTES = 500;
+
+    /** Maximum number of names that the lists in one template may produce. */
+    static final int MAX_ELEMENTS = 1000;
 
     private final String template;
     private final List<Expression> parts;
@@ -76,15 +83,62 @@ final class LockedName {
 
     /**
      * Evaluates the template for one call. The first name is the one that all releases of the starter lock. If other
-     * clients map the same text to a different name, for example because it has a percent sign, that name follows.
+     * clients map the same text to a different name, for example because it has a percent sign, that name follows. If a
+     * value is a collection or an array, the names of its elements follow too.
      *
      * @throws IllegalArgumentException if an expression fails, or its value is null or empty
      */
     List<ResourceName> evaluate(EvaluationContext context) {
+        List<String> whole = new ArrayList<>();
+        List<List<String>> combinations = List.of(List.of());
+        try {
+            for (Expression part : parts) {
+                Object value = part.getValue(context);
+                whole.add(text(part, value));
+                combinations = combine(
+                        combinations,
+                        elements(value).stream()
+                                .map(element -> text(part, element))
+                                .toList());
+            }
+        } catch (EvaluationException e) {
+            throw new IllegalArgumentException("name '" + template + "': " + e.getMessage(), e);
+        }
+        return Stream.concat(Stream.of(whole), combinations.stream())
+                .distinct()
+                .flatMap(texts -> spellings(texts).stream())
+                .toList();
+    }
+
+    private static Collection<?> elements(@Nullable Object value) {
+        if (ObjectUtils.isArray(value) && !(value instanceof byte[] || value instanceof char[])) {
+            return Arrays.asList(ObjectUtils.toObjectArray(value));
+        }
+        return Conversion.inStableOrder(value) instanceof Collection<?> elements
+                ? elements
+                : Collections.singleton(value);
+    }
+
+    private List<List<String>> combine(List<List<String>> starts, List<String> next) {
+        long count = (long) starts.size() * next.size();
+        if (count > MAX_ELEMENTS) {
+            throw new IllegalArgumentException("@Locked name '" + template + "' has " + count
+                    + " elements, and at most " + MAX_ELEMENTS + " are allowed; lock their parent path instead");
+        }
+        return starts.stream()
+                .flatMap(start -> next.stream()
+                        .map(text ->
+                                Stream.concat(start.stream(), Stream.of(text)).toList()))
+                .toList();
+    }
+
+    /** Returns the names for one text of each part. */
+    private List<ResourceName> spellings(List<String> texts) {
         boolean isPath = template.startsWith("/");
         List<String> levels = new ArrayList<>(List.of(""));
-        for (Expression part : parts) {
-            String text = text(part, context);
+        for (int i = 0; i < parts.size(); i++) {
+            Expression part = parts.get(i);
+            String text = texts.get(i);
             boolean hasLevels = isPath && part instanceof LiteralExpression;
             List<String> pieces = hasLevels ? List.of(text.split("/", -1)) : List.of(text);
             int last = levels.size() - 1;
@@ -100,13 +154,9 @@ final class LockedName {
                 : List.of(own, common);
     }
 
-    private String text(Expression part, EvaluationContext context) {
-        String text;
-        try {
-            text = part.getValue(context, String.class);
-        } catch (EvaluationException e) {
-            throw new IllegalArgumentException("name '" + template + "': " + e.getMessage(), e);
-        }
+    private String text(Expression part, @Nullable Object value) {
+        String text = (String)
+                CONVERTER.convertValue(value, TypeDescriptor.forObject(value), TypeDescriptor.valueOf(String.class));
         if (text == null || text.isEmpty()) {
             throw new IllegalArgumentException(
                     "name '" + template + "': '" + part.getExpressionString() + "' evaluates to "

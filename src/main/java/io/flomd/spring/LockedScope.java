@@ -1,7 +1,5 @@
 package io.flomd.spring;
 
-import io.flomd.spring.ThreadLocks.SharedLock;
-import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -18,14 +16,13 @@ public final class LockedScope {
 
     /**
      * Returns the fencing token of the innermost locked call. Send it with each write, so that the protected store can
-     * reject a holder that has lost its lock. If the call has several locks, this is the greatest token.
+     * reject a holder that has lost its lock. If the call has several locks, it is valid for all of them. It never
+     * decreases for a name that the thread still holds.
      *
      * @throws IllegalStateException if the current thread holds no lock of a {@link Locked} method
      */
     public static OptionalLong token() {
-        return innermost().stream()
-                .flatMapToLong(lock -> lock.held().token().stream())
-                .max();
+        return innermost().token();
     }
 
     /**
@@ -35,18 +32,15 @@ public final class LockedScope {
      * @throws IllegalStateException if the current thread holds no lock of a {@link Locked} method
      */
     public static boolean isHeld() {
-        return innermost().stream().allMatch(lock -> lock.held().isHeld());
+        return innermost().isHeld();
     }
 
-    private static List<SharedLock> innermost() {
-        ThreadLocks.Call call = ThreadLocks.innermostCall();
-        if (call != null) {
-            return call.used();
-        }
-        List<SharedLock> ofTransactions = ThreadLocks.ofThread().locks;
-        if (ofTransactions.isEmpty()) {
+    private static ThreadLocks.Call innermost() {
+        ThreadLocks.Call running = ThreadLocks.innermostCall();
+        ThreadLocks.Call call = running == null ? ThreadLocks.ofThread().lastCallInTransaction() : running;
+        if (call == null) {
             throw new IllegalStateException("this thread is not running a @Locked method");
         }
-        return List.of(ofTransactions.get(ofTransactions.size() - 1));
+        return call;
     }
 }

@@ -5,6 +5,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
+import org.springframework.util.ClassUtils;
 
 /**
  * Records the transactions in which a {@link Locked} method starts, after Spring has applied their propagation.
@@ -31,13 +32,26 @@ final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
     }
 
     private static final class Start implements MethodInterceptor {
+        private final @Nullable PersistenceContexts contexts =
+                ClassUtils.isPresent(PersistenceContexts.SPRING_ORM, getClass().getClassLoader())
+                        ? new PersistenceContexts()
+                        : null;
+
         @Override
         public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
             ThreadLocks.Call call = ThreadLocks.innermostCall();
-            if (call != null) {
-                call.onMethodStart(TransactionWatch.active());
+            if (call == null) {
+                return invocation.proceed();
             }
-            return invocation.proceed();
+            try {
+                call.onMethodStart(TransactionWatch.active());
+                if (contexts != null && call.hasNewLock) {
+                    contexts.refresh(invocation.getMethod(), invocation.getArguments());
+                }
+                return invocation.proceed();
+            } finally {
+                call.onMethodEnd();
+            }
         }
     }
 }

@@ -63,7 +63,7 @@ final class LockedTransactions implements BeanPostProcessor {
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             if (transaction.isNewTransaction()) {
-                TransactionWatch.requireHeld();
+                TransactionWatch.flushAndCheck(transaction);
             }
         }
     }

@@ -20,6 +20,8 @@ final class NativeHints implements RuntimeHintsRegistrar {
                 .registerType(LockedMethod.Call.class, MemberCategory.INVOKE_PUBLIC_METHODS)
                 // Without this hint, a native image would consider spring-tx absent and release locks before the
                 // commit.
-                .registerTypeIfPresent(loader, LockedInterceptor.TRANSACTIONS);
+                .registerTypeIfPresent(loader, LockedInterceptor.TRANSACTIONS)
+                .registerTypeIfPresent(loader, PersistenceContexts.SPRING_ORM)
+                .registerTypeIfPresent(loader, PersistenceContexts.HIBERNATE);
     }
 }

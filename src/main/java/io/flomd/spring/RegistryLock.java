@@ -1,11 +1,11 @@
 package io.flomd.spring;
 
+import io.flomd.client.LockCalls;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
-import io.flomd.resource.ResourceName;
+import io.flomd.client.ThreadHold;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of a registry for one key. All instances for the same key represent the same lock.
  *
- * <p>The lock is reentrant. If a thread locks again after losing the lock, the first such call reports the loss:
- * {@code tryLock} returns false, and {@code lock} throws a {@link ConcurrentModificationException}. The call after that
- * acquires the lock again.
+ * <p>The lock is reentrant. After a loss, {@code lock} throws a {@link ConcurrentModificationException} and
+ * {@code tryLock} returns false until the thread has unlocked it.
+ *
+ * <p>Spring Integration's leader election never unlocks: it steps down when {@code tryLock} returns false, and then
+ * calls the timed {@code tryLock} again. This second call therefore counts as the missing unlock.
  */
 class RegistryLock implements Lock {
     private final KeyLockRegistry<?> registry;
     private final ObservedClient client;
     private final LockRequest request;
+    private final LockCalls calls;
 
     /** The result of checking whether the current thread already holds the lock. */
     private enum Reentry {
@@ -31,46 +34,11 @@ class RegistryLock implements Lock {
         LOST
     }
 
-    /** One thread's hold on the lock, with its reentrancy count. Not thread-safe. */
-    static final class Hold {
-        private final ObservedLock lock;
-        private final @Nullable Duration ttl;
-        /** The number of lock calls that have not been unlocked yet. */
-        private int count = 1;
-
-        private boolean lossIsKnown;
-
-        Hold(ObservedLock lock, @Nullable Duration ttl) {
-            this.lock = lock;
-            this.ttl = ttl;
-        }
-
-        /**
-         * Extends the lock to at least this time from now, if it has a time to live.
-         *
-         * @param time null for the original time to live
-         */
-        void renew(@Nullable Duration time) {
-            if (ttl != null) {
-                lock.held().extend(time == null ? ttl : time);
-            }
-        }
-
-        /** Releases the lock. Returns false if it had been lost. */
-        boolean release() {
-            try {
-                lock.release();
-                return true;
-            } catch (LockLostException e) {
-                return false;
-            }
-        }
-    }
-
     RegistryLock(KeyLockRegistry<?> registry, Object key) {
         this.registry = registry;
         this.client = registry.client;
         this.request = LockRequest.of(registry.resource(key)).ownedByThread();
+        this.calls = new LockCalls(client.client, registry, request);
     }
 
     @Override
@@ -98,7 +66,7 @@ class RegistryLock implements Lock {
         return switch (lockAgain(null)) {
             case FIRST -> hold(client.tryAcquireUninterruptibly(request.notWaiting()), null);
             case AGAIN -> true;
-            case LOST -> false;
+            case LOST -> refuse();
         };
     }
 
@@ -110,10 +78,11 @@ class RegistryLock implements Lock {
     /** Like {@link #tryLock(long, TimeUnit)}, but if {@code ttl} is not null, the lock expires after that time. */
     public boolean tryLock(Duration waitTime, @Nullable Duration ttl) throws InterruptedException {
         throwIfInterrupted();
+        leaveIfSteppedDown();
         return switch (lockAgain(ttl)) {
             case FIRST -> hold(client.tryAcquire(requestWith(ttl).waitingAtMost(waitTime)), ttl);
             case AGAIN -> true;
-            case LOST -> false;
+            case LOST -> refuse();
         };
     }
 
@@ -128,23 +97,42 @@ class RegistryLock implements Lock {
     }
 
     private Reentry lockAgain(@Nullable Duration ttl) {
-        Hold hold = registry.holds.get().get(request.resource());
-        if (hold == null) {
-            return Reentry.FIRST;
-        } else if (hold.lossIsKnown) {
-            // The thread has already been told of the loss. Release the old lock, because a server that was merely
-            // unreachable may still consider it held.
-            hold.release();
-            return Reentry.FIRST;
-        } else if (!hold.lock.held().isHeld()) {
-            hold.lossIsKnown = true;
+        try {
+            ThreadHold hold = calls.reusable();
+            if (hold == null) {
+                return Reentry.FIRST;
+            }
+            if (ttl != null) {
+                extend(hold, ttl);
+            }
+            enter(hold);
+            return Reentry.AGAIN;
+        } catch (LockLostException e) {
             return Reentry.LOST;
         }
-        if (ttl != null) {
-            hold.renew(ttl);
+    }
+
+    private void leaveIfSteppedDown() {
+        if (registry.refused.remove(calls.current())) {
+            while (calls.current() != null) {
+                leave();
+            }
         }
-        hold.count++;
-        return Reentry.AGAIN;
+    }
+
+    private boolean refuse() {
+        ThreadHold lost = calls.current();
+        if (lost != null && lost.loss() != null) {
+            registry.refused.add(lost);
+        }
+        return false;
+    }
+
+    private static void extend(ThreadHold hold, @Nullable Duration ttl) {
+        long original = hold.request().holdMillis();
+        if (original > 0) {
+            hold.held().extend(ttl == null ? Duration.ofMillis(original) : ttl);
+        }
     }
 
     private boolean lockAgainOrThrow(@Nullable Duration ttl) {
@@ -162,15 +150,34 @@ class RegistryLock implements Lock {
     }
 
     private void hold(ObservedLock lock, @Nullable Duration ttl) {
-        registry.holds.get().put(request.resource(), new Hold(lock, ttl));
+        enter(lock.toHold(requestWith(ttl)));
+    }
+
+    private void enter(ThreadHold hold) {
+        calls.onLock(hold);
         if (registry.interruptsOnLoss) {
-            lock.interruptHolderOnLoss();
+            hold.interrupt().start();
+        }
+    }
+
+    /** Undoes one lock call. Returns false if the lock is lost. */
+    private boolean leave() {
+        ThreadHold hold = hold();
+        boolean isHeld = hold.held().isHeld();
+        if (registry.interruptsOnLoss) {
+            hold.interrupt().stop();
+        }
+        try {
+            calls.onUnlock();
+            return isHeld;
+        } catch (LockLostException e) {
+            return false;
         }
     }
 
     /** Returns the current thread's hold, and throws if it has none. */
-    private Hold hold() {
-        Hold hold = registry.holds.get().get(request.resource());
+    private ThreadHold hold() {
+        ThreadHold hold = calls.current();
         if (hold == null) {
             throw new IllegalStateException("this thread does not hold " + this);
         }
@@ -186,18 +193,7 @@ class RegistryLock implements Lock {
      */
     @Override
     public void unlock() {
-        Hold hold = hold();
-        boolean isHeld = !hold.lossIsKnown && hold.lock.held().isHeld();
-        hold.count--;
-        if (hold.count == 0) {
-            Map<ResourceName, Hold> all = registry.holds.get();
-            all.remove(request.resource());
-            if (all.isEmpty()) {
-                registry.holds.remove();
-            }
-            isHeld &= hold.release();
-        }
-        if (!isHeld) {
+        if (!leave()) {
             throw new ConcurrentModificationException(
                     this + " was lost before this thread unlocked it: another thread may hold it");
         }
@@ -210,9 +206,8 @@ class RegistryLock implements Lock {
      * @throws IllegalStateException if the current thread does not hold the lock
      */
     void renew(@Nullable Duration ttl) {
-        Hold hold = hold();
         try {
-            hold.renew(ttl);
+            extend(hold(), ttl);
         } catch (LockLostException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }

@@ -1,27 +1,28 @@
 package io.flomd.spring;
 
 import io.flomd.client.FlomClient;
-import io.flomd.client.HeldLock;
+import io.flomd.client.HoldRecord.Use;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
+import io.flomd.client.LossInterrupt;
+import io.flomd.client.ThreadHold;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how long a thread holds the locks of {@link Locked} methods, and which of its transactions may commit. These
- * are all the rules:
+ * Decides how long the {@link Locked} methods and the transactions of a thread use the locks in its
+ * {@link io.flomd.client.HoldRecord}, and which transactions may commit. These are all the rules:
  *
  * <ol>
  *   <li>A <i>call</i> uses the locks that cover its names. {@link LockSelection} finds or acquires them.
  *   <li>A <i>transaction</i> uses the locks of each call whose method has run in it. A transaction that is suspended
  *       while the method runs does not use them.
- *   <li>A lock is released when the last call and the last transaction that use it have completed. A lost lock is
- *       released as soon as the last call that uses it has completed, because the transactions that use it can no
- *       longer commit.
  *   <li>A transaction commits only while its own locks and those of all running calls are held.
+ *   <li>The outermost call that uses a lock reports its loss.
  * </ol>
  *
  * <p>Each thread has its own instance, so the class is not thread-safe. It must not use spring-tx, which is optional.
@@ -29,130 +30,167 @@ import org.jspecify.annotations.Nullable;
 final class ThreadLocks {
     private static final ThreadLocal<@Nullable ThreadLocks> OF_THREAD = new ThreadLocal<>();
 
-    /** Locks that a call or a transaction uses, oldest first. */
-    final List<SharedLock> locks = new ArrayList<>(2);
-
     final KeepTimes keepTimes = new KeepTimes();
+
     /** Running calls, innermost last. */
     private final List<Call> calls = new ArrayList<>(2);
 
+    /** Open transactions that use locks, innermost last. */
+    private final List<Transaction> transactions = new ArrayList<>(1);
+
     private ThreadLocks() {}
 
-    /** A held lock, with the call and the number of transactions that use it. */
-    static final class SharedLock {
-        final ObservedLock observed;
-        /** Whether the lock has a maximum hold time. */
-        final boolean hasHoldTime;
-        /** The outermost running call that uses the lock, or null if only transactions use it. */
-        @Nullable
-        Call call;
-
-        private final ThreadLocks thread;
-        private int transactions;
-
-        SharedLock(ThreadLocks thread, ObservedLock observed, boolean hasHoldTime) {
-            this.thread = thread;
-            this.observed = observed;
-            this.hasHoldTime = hasHoldTime;
-        }
-
-        HeldLock held() {
-            return observed.held();
-        }
-    }
-
-    /** A running call of a {@link Locked} method. */
+    /** A call of a {@link Locked} method. */
     final class Call implements AutoCloseable {
         final int depth = calls.size();
-        private final List<SharedLock> used;
-        /** The locks that this call is responsible for releasing, because no outer call uses them. */
-        private final List<SharedLock> owned = new ArrayList<>(2);
-        /** Transactions of the caller that were suspended while the method ran. */
-        private final List<Transaction> suspended = new ArrayList<>(0);
+        final long beginNanos = System.nanoTime();
 
-        private final List<Transaction> callerTransactions;
+        /** Whether a lock is new to the thread's calls and transactions, so that what they have read may be stale. */
+        final boolean hasNewLock;
 
         private final FlomClient client;
         private final LockRequest request;
-        private final long beginNanos = System.nanoTime();
+        private final List<ThreadHold> used;
+        private final Locked.OnLost onLost;
+        private final List<Transaction> callerTransactions;
+
+        /** The locks that no outer call uses. */
+        private final List<ThreadHold> owned;
+
+        /** Locks that carry the keep times of nested calls. */
+        private final Set<ThreadHold> adopted = new LinkedHashSet<>();
+
+        /** The transactions that were active when the method started, after Spring had applied the propagation. */
+        private List<Transaction> methodTransactions;
+
+        private boolean isInterrupting;
+        private boolean hasCommitted;
+        private long token;
 
         private Call(
-                FlomClient client, LockRequest request, List<SharedLock> used, List<Transaction> callerTransactions) {
+                FlomClient client,
+                LockRequest request,
+                List<ThreadHold> used,
+                Locked.OnLost onLost,
+                List<Transaction> callerTransactions) {
             this.client = client;
             this.request = request;
             this.used = used;
+            this.onLost = onLost;
             this.callerTransactions = callerTransactions;
+            this.methodTransactions = callerTransactions;
+            this.owned =
+                    used.stream().filter(lock -> outermostCall(lock) == null).toList();
+            this.hasNewLock = owned.stream()
+                    .anyMatch(lock -> callerTransactions.stream()
+                            .noneMatch(one -> one.uses.contains(new Use<>(lock, request.mode()))));
+            used.forEach(lock -> lock.enter(request.mode()));
+            this.token = ThreadHold.recordOf(client).token(used);
         }
 
-        List<SharedLock> used() {
-            return used;
+        boolean isHeld() {
+            return used.stream().allMatch(lock -> lock.held().isHeld());
         }
 
-        /** Makes this call responsible for the lock, which is then held at least until the call returns. */
-        void own(SharedLock lock) {
-            lock.call = this;
-            owned.add(lock);
+        /** Returns the fencing token. It does not grow after a loss, because it could overtake the next holder's. */
+        OptionalLong token() {
+            if (used.stream().allMatch(lock -> lock.held().loss() == null)) {
+                token = ThreadHold.recordOf(client).token(used);
+            }
+            return token == 0 ? OptionalLong.empty() : OptionalLong.of(token);
         }
 
-        /**
-         * Attaches the call's locks to the transactions that are active when the method starts, after Spring has
-         * applied the propagation.
-         */
+        /** Whether a transaction that may have written has committed during the call. */
+        boolean hasCommitted() {
+            return hasCommitted;
+        }
+
+        /** Whether the whole method ran in a transaction that has committed, and so had its locks throughout. */
+        boolean hasCommittedWholly() {
+            return methodTransactions.stream().anyMatch(transaction -> transaction.isCommitted);
+        }
+
+        /** Holds a further lock until this call returns. */
+        void adopt(ThreadHold lock) {
+            lock.enter(lock.request().mode());
+            adopted.add(lock);
+        }
+
         void onMethodStart(List<Transaction> active) {
-            suspended.clear();
-            callerTransactions.stream().filter(one -> !active.contains(one)).forEach(suspended::add);
-            active.forEach(transaction -> transaction.use(used));
+            methodTransactions = active;
+            active.forEach(this::attachTo);
+            used.forEach(ThreadHold::requireHeld);
+            setInterrupting(true);
         }
 
-        /**
-         * Attaches the call's locks to the transactions that are active when the method returns, because the method may
-         * have begun a transaction and left it open.
-         */
+        /** Stops interrupting, because an interrupted commit would have an unknown outcome. */
+        void onMethodEnd() {
+            setInterrupting(false);
+        }
+
+        /** Attaches the locks to any transaction that the method has begun and left open. */
         void onReturn(List<Transaction> active) {
             for (Transaction transaction : active) {
-                if (!suspended.contains(transaction)) {
-                    transaction.use(used);
+                if (methodTransactions.contains(transaction) || !callerTransactions.contains(transaction)) {
+                    attachTo(transaction);
                 }
+            }
+        }
+
+        private void attachTo(Transaction transaction) {
+            if (transaction.lastCall == null) {
+                transactions.add(transaction);
+            }
+            transaction.lastCall = this;
+            for (ThreadHold lock : used) {
+                if (transaction.uses.add(new Use<>(lock, request.mode()))) {
+                    lock.enter(request.mode());
+                }
+            }
+        }
+
+        private void forget(Transaction transaction) {
+            transactions.remove(transaction);
+            removeIfEmpty();
+        }
+
+        private void setInterrupting(boolean isWanted) {
+            if (onLost == Locked.OnLost.INTERRUPT && isWanted != isInterrupting) {
+                isInterrupting = isWanted;
+                owned.stream()
+                        .map(ThreadHold::interrupt)
+                        .forEach(isWanted ? LossInterrupt::start : LossInterrupt::stop);
             }
         }
 
         /**
          * Completes the call and releases the locks that nothing else uses.
          *
-         * @throws LockLostException if a lock that this call owns was lost. Outer calls report the loss of their own
-         *     locks
+         * @throws LockLostException if a lock that no outer call uses was lost
          */
         @Override
         public void close() {
             calls.remove(this);
             keepTimes.add(client, request, beginNanos);
-            RuntimeException failure = null;
-            for (SharedLock lock : owned) {
-                lock.call = null;
-                lock.observed.stopInterrupting();
-                try {
-                    releaseIfUnused(lock);
-                } catch (RuntimeException e) {
-                    failure = first(failure, e);
-                }
-            }
+            setInterrupting(false);
+
             removeIfEmpty();
-            if (failure != null) {
-                throw failure;
-            }
+            List<Runnable> steps = new ArrayList<>();
+            used.forEach(lock -> steps.add(() -> lock.leave(request.mode())));
+            adopted.forEach(lock -> steps.add(() -> lock.leave(lock.request().mode())));
+            owned.forEach(lock -> steps.add(lock::reportLoss));
+            runAll(steps);
         }
     }
 
     /** The locks that a transaction uses. */
     static final class Transaction {
-        private final Set<SharedLock> used = new LinkedHashSet<>();
+        private final Set<Use<ThreadHold>> uses = new LinkedHashSet<>();
+        private @Nullable Call lastCall;
+        private boolean isCommitted;
 
-        private void use(List<SharedLock> locks) {
-            for (SharedLock lock : locks) {
-                if (used.add(lock)) {
-                    lock.transactions++;
-                }
-            }
+        boolean usesLocks() {
+            return !uses.isEmpty();
         }
 
         /**
@@ -161,56 +199,65 @@ final class ThreadLocks {
          * @throws LockLostException if one is lost, so that the transaction must not commit
          */
         void requireHeld() {
-            used.forEach(lock -> lock.observed.requireHeld());
+            uses.forEach(use -> use.lock().requireHeld());
             requireHeldByCalls();
         }
 
-        /** Completes the transaction and releases the locks that no call or other transaction uses. */
+        void onCommitted() {
+            isCommitted = true;
+            ofThread().calls.forEach(call -> call.hasCommitted = true);
+        }
+
+        /** Completes the transaction and releases the locks that nothing else uses. */
         void end() {
-            RuntimeException failure = null;
-            for (SharedLock lock : used) {
-                lock.transactions--;
-                try {
-                    lock.thread.releaseIfUnused(lock);
-                } catch (RuntimeException e) {
-                    // Ignore a loss here: ObservedClient has logged it, and requireHeld() has already checked the
-                    // commit.
-                    failure = e instanceof LockLostException ? failure : first(failure, e);
-                }
-                lock.thread.removeIfEmpty();
+            if (lastCall != null) {
+                lastCall.forget(this);
             }
-            used.clear();
-            if (failure != null) {
-                throw failure;
+            List<Runnable> steps = new ArrayList<>();
+            uses.forEach(use -> steps.add(() -> leave(use)));
+            uses.clear();
+            runAll(steps);
+        }
+
+        private static void leave(Use<ThreadHold> use) {
+            try {
+                use.lock().leave(use.mode());
+            } catch (LockLostException e) {
+                // ObservedClient has logged the loss, and requireHeld() has checked the commit.
             }
         }
     }
 
-    /**
-     * Returns the current thread's instance. If the thread has none, returns a new instance, which is bound to the
-     * thread only when {@link #begin} is called.
-     */
+    /** Returns the current thread's instance, or a new one that {@link #begin} binds to the thread. */
     static ThreadLocks ofThread() {
         ThreadLocks known = OF_THREAD.get();
         return known == null ? new ThreadLocks() : known;
     }
 
-    /**
-     * Checks the locks of all running calls of the current thread.
-     *
-     * @throws LockLostException if one of them is lost
-     */
+    /** Throws a {@link LockLostException} if a running call of the current thread has lost a lock. */
     static void requireHeldByCalls() {
-        ThreadLocks thread = OF_THREAD.get();
-        if (thread != null) {
-            thread.calls.forEach(call -> call.used.forEach(lock -> lock.observed.requireHeld()));
-        }
+        ofThread().calls.forEach(call -> call.used.forEach(ThreadHold::requireHeld));
     }
 
     /** Returns the innermost running call of the current thread, or null if there is none. */
     static @Nullable Call innermostCall() {
         ThreadLocks thread = OF_THREAD.get();
         return thread == null || thread.calls.isEmpty() ? null : thread.calls.get(thread.calls.size() - 1);
+    }
+
+    /** Returns the last call whose locks an open transaction still uses, or null if there is none. */
+    @Nullable
+    Call lastCallInTransaction() {
+        return transactions.isEmpty() ? null : transactions.get(transactions.size() - 1).lastCall;
+    }
+
+    /** Returns the outermost running call that uses the lock, or null if none does. */
+    @Nullable
+    Call outermostCall(ThreadHold lock) {
+        return calls.stream()
+                .filter(call -> call.used.contains(lock) || call.adopted.contains(lock))
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -221,20 +268,13 @@ final class ThreadLocks {
     Call begin(
             FlomClient client,
             LockRequest request,
-            List<SharedLock> used,
+            List<ThreadHold> used,
             Locked.OnLost onLost,
             List<Transaction> callerTransactions) {
-        Call call = new Call(client, request, used, callerTransactions);
+        Call call = new Call(client, request, used, onLost, callerTransactions);
         calls.add(call);
         OF_THREAD.set(this);
-        for (SharedLock lock : used) {
-            if (lock.call == null) {
-                call.own(lock);
-                if (onLost == Locked.OnLost.INTERRUPT) {
-                    lock.observed.interruptHolderOnLoss();
-                }
-            }
-        }
+        call.setInterrupting(true);
         return call;
     }
 
@@ -247,28 +287,24 @@ final class ThreadLocks {
                         && outer.mode().covers(part.mode()));
     }
 
-    private void releaseIfUnused(SharedLock lock) {
-        if (lock.call != null) {
-            return;
-        } else if (lock.transactions == 0) {
-            locks.remove(lock);
-        }
-        if (lock.transactions == 0 || lock.held().loss() != null) {
-            lock.observed.release();
-        }
-    }
-
     private void removeIfEmpty() {
-        if (calls.isEmpty() && locks.isEmpty() && OF_THREAD.get() == this) {
+        if (calls.isEmpty() && transactions.isEmpty() && OF_THREAD.get() == this) {
             OF_THREAD.remove();
         }
     }
 
-    private static RuntimeException first(@Nullable RuntimeException known, RuntimeException next) {
-        if (known == null) {
-            return next;
+    /** Runs all steps, and then throws the first exception. */
+    private static void runAll(List<Runnable> steps) {
+        RuntimeException failure = null;
+        for (Runnable step : steps) {
+            try {
+                step.run();
+            } catch (RuntimeException e) {
+                failure = failure == null ? e : failure;
+            }
         }
-        known.addSuppressed(next);
-        return known;
+        if (failure != null) {
+            throw failure;
+        }
     }
 }

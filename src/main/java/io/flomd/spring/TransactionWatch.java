@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -14,6 +16,7 @@ final class TransactionWatch implements TransactionSynchronization {
     private static final ThreadLocal<@Nullable List<TransactionWatch>> OPEN = new ThreadLocal<>();
 
     private final Transaction transaction = new Transaction();
+    private final boolean isReadOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     /** Connections and other resources that the transaction has bound to the thread; empty if they are unknown. */
     private List<Object> resources = List.of();
 
@@ -61,12 +64,20 @@ final class TransactionWatch implements TransactionSynchronization {
     }
 
     /**
-     * Checks the locks before the current transaction commits.
+     * Checks the locks before the current transaction commits. JPA would send its statements after the check, so they
+     * are flushed first.
      *
      * @throws io.flomd.client.LockLostException if one is lost
      */
-    static void requireHeld() {
-        TransactionWatch current = current(false);
+    static void flushAndCheck(TransactionExecution execution) {
+        boolean isInCall = ThreadLocks.innermostCall() != null;
+        TransactionWatch current = current(isInCall);
+        if (!isInCall && (current == null || !current.transaction.usesLocks())) {
+            return;
+        }
+        if (!execution.isReadOnly() && execution instanceof TransactionStatus status) {
+            status.flush();
+        }
         if (current == null) {
             ThreadLocks.requireHeldByCalls();
         } else {
@@ -110,6 +121,9 @@ final class TransactionWatch implements TransactionSynchronization {
         List<TransactionWatch> open = OPEN.get();
         if (open != null && open.remove(this) && open.isEmpty()) {
             OPEN.remove();
+        }
+        if (status == STATUS_COMMITTED && !isReadOnly) {
+            transaction.onCommitted();
         }
         transaction.end();
     }

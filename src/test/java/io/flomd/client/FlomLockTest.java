@@ -85,16 +85,13 @@ class FlomLockTest extends ClientFixture {
             assertThat(lock.isHeld()).isFalse();
             place.begin(server.address().getPort());
             await().atMost(LIMIT).until(() -> holders() == 0);
-        }
-        for (int i = 1; i <= 3; i++) {
             assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
         }
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
     }
 
-    /** Leader elections reacquire a lock that they already hold, in order to check that they are still the leader. */
     @Test
-    void keepsReentrantHoldCountWhenLostLockIsReacquired() {
+    void refusesReentryUntilLostLockIsUnlocked() {
         FlomLock lock = client.lock("r");
         lock.lock();
         place.end();
@@ -102,10 +99,9 @@ class FlomLockTest extends ClientFixture {
         place.begin(server.address().getPort());
         await().atMost(LIMIT).until(() -> holders() == 0);
         for (int i = 0; i < 3; i++) {
-            assertThat(lock.tryLock()).isTrue();
-            lock.unlock();
-            assertThat(lock.isHeld()).isTrue();
-            assertThat(holders()).isEqualTo(1);
+            assertThatThrownBy(lock::tryLock).isInstanceOf(LockLostException.class);
+            assertThatThrownBy(client.readWriteLock("r").readLock()::lock).isInstanceOf(LockLostException.class);
+            assertThat(holders()).isZero();
         }
         assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
         await().atMost(LIMIT).until(() -> holders() == 0);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.FlomException;
+import io.flomd.client.LockRequest;
 import io.flomd.server.TestServer;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ServerPlace;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,8 @@ class FlomLockProviderTest {
     void stop() {
         one.close();
         other.close();
+        // Closing a client interrupts the jobs that a test has left locked.
+        Thread.interrupted();
         place.close();
         server.close();
     }
@@ -265,5 +269,27 @@ class FlomLockProviderTest {
             timer.shutdownNow();
         }
         awaitFree();
+    }
+
+    @Test
+    void interruptsJobThatLosesItsLockEarly() {
+        SimpleLock lock = lock(LONG, Duration.ZERO);
+        CompletableFuture<Void> revocation = CompletableFuture.runAsync(() -> Instance.revokeAll(server));
+        assertThatExceptionOfType(InterruptedException.class).isThrownBy(new CountDownLatch(1)::await);
+        revocation.join();
+        lock.unlock();
+    }
+
+    @Test
+    void extensionFailsWithoutServerAndLeavesLockUnlockable() {
+        SimpleLock lock = lock(LONG, Duration.ZERO);
+        place.freeze();
+        assertThatExceptionOfType(FlomException.class)
+                .isThrownBy(() -> lock.extend(LONG.multipliedBy(2), Duration.ZERO))
+                .withMessageContaining("no server confirmed");
+        place.thaw();
+        lock.unlock();
+        await().atMost(Instance.LIMIT)
+                .until(() -> other.client.holder(LockRequest.of("/shedlock")).isEmpty());
     }
 }

@@ -2,11 +2,13 @@ package io.flomd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.access.AccessRules;
 import io.flomd.client.DeadlockException;
+import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockNotAcquiredException;
@@ -18,11 +20,15 @@ import io.flomd.table.LockTable;
 import io.flomd.table.LockView;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -35,6 +41,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -60,8 +68,10 @@ class ThreadLocksTest {
     private int tableLevel = LockTable.NEWEST_LEVEL;
     private TestServer server;
     private Instance other;
+    private FlomClient client;
 
     @Configuration(proxyBeanMethods = false)
+    @EnableResilientMethods
     @EnableTransactionManagement
     static class Transactions {}
 
@@ -132,6 +142,24 @@ class ThreadLocksTest {
 
         @Locked(value = "/held", holdFor = "1h")
         public void lengthy() {}
+
+        @Locked("/orders/#{#ids}")
+        public void withOrders(List<Integer> ids, Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked("/spring/shop/key")
+        public void withKey(Work work) throws Exception {
+            work.run();
+        }
+
+        @Retryable(delay = 1)
+        @Locked(value = "/nightly", onBusy = Locked.OnBusy.SKIP, keepFor = "1h")
+        public void nightly(AtomicInteger runs) {
+            if (runs.incrementAndGet() == 1) {
+                throw new IllegalStateException("the first attempt fails");
+            }
+        }
     }
 
     @AfterEach
@@ -147,7 +175,10 @@ class ThreadLocksTest {
         database.execute("create table writes(id int)");
         runner.withPropertyValues(
                         "flom.client.server=127.0.0.1:" + server.address().getPort())
-                .run(context -> example.run(context.getBean(Shop.class)));
+                .run(context -> {
+                    client = context.getBean(FlomClient.class);
+                    example.run(context.getBean(Shop.class));
+                });
     }
 
     /**
@@ -382,12 +413,8 @@ class ThreadLocksTest {
         assertThat(manager.getTransactionExecutionListeners()).contains(own);
     }
 
-    /**
-     * After the lock on account 1 is revoked, the transaction still holds the lock on account 2. Unless that lock is
-     * released first, the next transfer could wait for its own thread.
-     */
     @Test
-    void reacquiresLockWithoutDeadlockAfterRevocation() {
+    void refusesOtherPartOfLostLockUntilTransactionEnds() {
         run(shop -> assertRolledBack(() -> {
             shop.transfer(1, 2);
             LockView.Holder first = server.view().resources().stream()
@@ -397,9 +424,124 @@ class ThreadLocksTest {
                     .orElseThrow();
             server.engine.revoke(first.session(), first.name(), first.request(), "taken by a test");
             await().pollInSameThread().atMost(Instance.LIMIT).until(() -> !LockedScope.isHeld());
-            shop.transfer(2, 3);
-            assertThat(LockedScope.isHeld()).isTrue();
+            assertLost(() -> shop.transfer(2, 3));
             write();
         }));
+    }
+
+    private static void assertLost(Work work) {
+        assertThatExceptionOfType(LockLostException.class).isThrownBy(work::run);
+    }
+
+    @Test
+    void lossStaysInAllInterfacesUntilOutermostHolderHasLeft() {
+        run(shop -> {
+            Lock plain = client.lock("/spring/shop/key");
+            Lock ofRegistry = new FlomLockRegistry(client, "shop").obtain("key");
+            plain.lock();
+            ofRegistry.lock();
+            assertLost(() -> shop.withKey(() -> {
+                Instance.revokeAll(server);
+                assertThatExceptionOfType(InterruptedException.class).isThrownBy(new CountDownLatch(1)::await);
+            }));
+            assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(ofRegistry::unlock);
+            for (int i = 0; i < 2; i++) {
+                assertLost(() -> shop.withKey(this::write));
+                assertLost(plain::lock);
+                assertThatExceptionOfType(ConcurrentModificationException.class).isThrownBy(ofRegistry::lock);
+            }
+            assertLost(plain::unlock);
+            shop.withKey(this::write);
+            assertThat(database.queryForList("select id from writes")).hasSize(1);
+        });
+    }
+
+    @Test
+    void transactionKeepsLockThatWasFirstTakenThroughAnotherInterface() {
+        run(shop -> {
+            inTransaction(manager, () -> {
+                Lock plain = client.lock("/stock");
+                plain.lock();
+                try {
+                    shop.take(this::write);
+                } finally {
+                    plain.unlock();
+                }
+                assertThat(LockedScope.isHeld()).isTrue();
+            });
+            awaitFree("/stock");
+        });
+    }
+
+    @Test
+    void returnsNormallyIfLockIsLostAfterOwnCommit() {
+        run(shop -> shop.takeInterruptibly(() -> {
+            write();
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    lose();
+                }
+            });
+        }));
+        assertThat(database.queryForList("select id from writes")).hasSize(1);
+    }
+
+    @Test
+    void doesNotInviteRetryIfLockIsLostAfterInnerCommit() {
+        run(shop -> assertThatExceptionOfType(LockLostAfterCommitException.class)
+                .isThrownBy(() -> shop.take(() -> {
+                    inTransaction(manager, this::write);
+                    lose();
+                }))
+                .withNoCause());
+    }
+
+    @Test
+    void tokenOfNameNeverDecreases() {
+        List<Long> tokens = new ArrayList<>();
+        Work note = () -> tokens.add(LockedScope.token().orElseThrow());
+        run(shop -> {
+            inTransaction(manager, () -> {
+                for (int second : List.of(2, 3, 2)) {
+                    shop.withOrders(List.of(1, second), note);
+                }
+            });
+            shop.withOrder(1, () -> {
+                shop.allOrders(note);
+                note.run();
+            });
+        });
+        assertThat(tokens).hasSize(5).isSorted();
+    }
+
+    @Test
+    void locksEachElementOfListUpToLimit() {
+        run(shop -> {
+            for (int size : List.of(2, 40)) {
+                shop.withOrders(
+                        IntStream.range(0, size).boxed().toList(),
+                        () -> assertThat(List.of("/orders/0", "/orders/" + (size - 1)))
+                                .noneMatch(this::isFree));
+            }
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> shop.withOrders(
+                            IntStream.rangeClosed(0, LockedName.MAX_ELEMENTS)
+                                    .boxed()
+                                    .toList(),
+                            this::write))
+                    .withMessageContaining("at most 1000");
+        });
+    }
+
+    @Test
+    void keepsRetriedJobOnlyAfterItHasSucceeded() {
+        AtomicInteger runs = new AtomicInteger();
+        run(shop -> {
+            shop.nightly(runs);
+            assertThat(runs).hasValue(2);
+            shop.nightly(runs);
+            assertThat(runs).hasValue(2);
+        });
     }
 }

@@ -208,7 +208,10 @@ final class TransactionRun {
             if (!hasLost || refusal.reason() != LockNotAcquiredException.Reason.IMPOSSIBLE) {
                 faults.putIfAbsent(Fault.WAIT_FOR_ITSELF, e.toString());
             }
-        } else if (hasLost && (e instanceof LockLostException || e instanceof CancellationException)) {
+        } else if (hasLost
+                && (e instanceof LockLostException
+                        || e instanceof LockLostAfterCommitException
+                        || e instanceof CancellationException)) {
             commitsRefused += uncommitted.isEmpty() ? 0 : 1;
         } else if (!(e instanceof ArithmeticException
                 || e instanceof IOException
