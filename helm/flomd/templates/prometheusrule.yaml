@@ -151,7 +151,7 @@ spec:
         - alert: FlomdClientsVanish
           expr: >-
             sum by (namespace, job) (increase(flom_connections_lost_total{ {{- $series }},reason=~"vanished|reset"}[15m]))
-            + sum by (namespace, job) (increase(flom_leases_ended_total{ {{- $series }},reason="vanished"}[15m])) > {{ int64 $over.vanished }}
+            + sum by (namespace, job) (increase(flom_leases_ended_total{ {{- $series }},reason=~"vanished|crashed"}[15m])) > {{ int64 $over.vanished }}
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:

@@ -70,7 +70,10 @@ class Seen(NamedTuple):
 
 
 class Proxy(socketserver.ThreadingTCPServer):
-    """Forwards to a port on loopback. Operations are open, acquire, renew, release and end."""
+    """Forwards to a port on loopback. Operations are open, acquire, renew, release and end.
+
+    It refuses the event stream, so the scenarios that use it show that clients are correct without one.
+    """
 
     daemon_threads = True
     request_queue_size = 64
@@ -121,6 +124,8 @@ class _Handler(BaseHTTPRequestHandler):
         fault = pending.pop(0) if pending else self.server.always
         if operation == "acquire" and json.loads(body).get("poll") != "0ms":
             fault = self.server.for_long_polls or fault
+        if self.command == "DELETE" and body:
+            fault = respond(413, "some proxies refuse a DELETE with a body")
         response = fault(forward) if fault else forward()
         self.close_connection = response is None or self.server.closes_connections
         if response:
@@ -128,5 +133,8 @@ class _Handler(BaseHTTPRequestHandler):
             self.send_header("Content-Length", str(len(response[1])))
             self.end_headers()
             self.wfile.write(response[1])
+
+    def log_message(self, *arguments: object, **options: object) -> None:
+        """Do not log the refused event streams."""
 
     do_POST = do_PUT = do_DELETE = relay  # noqa: N815 (the base class prescribes these names)

@@ -12,12 +12,13 @@ from pathlib import Path
 
 import scenarios
 import scenarios_of_languages
+import scenarios_of_leases
 import scenarios_of_packages
 from service import PROJECT, Service
 from stage import SCENARIOS, Scenario, Stage
 
 # Importing these modules has added their scenarios to the list.
-MODULES = (scenarios, scenarios_of_languages, scenarios_of_packages)
+MODULES = (scenarios_of_leases, scenarios, scenarios_of_languages, scenarios_of_packages)
 CONCURRENCY = 20
 
 
@@ -53,13 +54,15 @@ def main() -> int:
                     return False
             return True
 
-        with ThreadPoolExecutor(CONCURRENCY) as executor:
-            runs = [
-                executor.submit(passes, title, scenario, client)
-                for scenario in SCENARIOS
-                for client in scenario.clients
-                if arguments.pattern in (title := f"{client}:{scenario.run.__name__}")
-            ]
+        runs = []
+        for alone in (False, True):
+            with ThreadPoolExecutor(1 if alone else CONCURRENCY) as executor:
+                runs += [
+                    executor.submit(passes, title, scenario, client)
+                    for scenario in SCENARIOS
+                    for client in scenario.clients
+                    if scenario.alone == alone and arguments.pattern in (title := f"{client}:{scenario.run.__name__}")
+                ]
     passed = sum(run.result() for run in runs)
     print(f"clients: {passed} passed, {len(runs) - passed} failed")
     return 0 if runs and passed == len(runs) else 1

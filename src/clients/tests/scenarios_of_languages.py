@@ -76,7 +76,7 @@ def a_forked_child_neither_releases_nor_shares_the_lease_of_its_parent(stage: St
     program = job(stage, "fork")
     program.expect("alone")
     assert not Rival(stage.service, stage.name).holds
-    assert stage.proxy.count("open") == 3
+    assert stage.proxy.count("open") == 2
     program.send("leave")
     assert program.status() == 0
     assert stage.is_free()

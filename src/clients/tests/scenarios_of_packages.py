@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 from service import CLIENTS, PROJECT, TIMEOUT, Rival
-from stage import Stage, environment, scenario
+from stage import PROGRAMS, Stage, environment, scenario
 
 TOOLS_PYTHON = PROJECT / "target/clients/python/bin/python"
 PIP = (TOOLS_PYTHON, "-m", "pip", "--quiet", "--disable-pip-version-check", "--no-cache-dir")
@@ -97,3 +97,25 @@ def the_celery_recipe_skips_a_task_that_is_running(stage: Stage) -> None:
     script = "from tasks import sync_shop; print([sync_shop.apply([shop]).get() for shop in (7, 8)])"
     output = run(stage, TOOLS_PYTHON, "-c", script, PYTHONPATH=str(CLIENTS / "python/src"))
     assert output.endswith("['skipped', 'done']\n"), output
+
+
+@scenario("python", alone=True)
+def the_installed_package_works_in_fastapi_and_in_celery_workers(stage: Stage) -> None:
+    run(stage, *PIP, "install", *OFFLINE, "--target", "site", copy_python_sources(stage.folder / "build"))
+    shutil.copy(PROGRAMS / "frameworks.py", stage.folder)
+    for trial in ("try_fastapi", "try_celery"):
+        run(stage, TOOLS_PYTHON, "frameworks.py", trial, PYTHONPATH="site", FLOM_URL=stage.service.url)
+
+
+@scenario("node", alone=True)
+def the_installed_package_works_in_jest_with_its_default_settings(stage: Stage) -> None:
+    (stage.folder / "package.json").write_text("{}")
+    run(stage, "npm", "--offline", "--no-audit", "--cache", "cache", "install", "--install-links", CLIENTS / "node")
+    (stage.folder / "lock.test.js").write_text("""
+        const { Client, DeadlockError } = require('flomd');
+        test('locks', async () => {
+          const client = new Client();
+          await expect(client.withLock('/jest', () => 7)).resolves.toBe(7);
+          await expect(client.withLock('/jest', () => client.acquire('/jest'))).rejects.toThrow(DeadlockError);
+        }, 60000);""")
+    run(stage, PROJECT / "target/clients/node_modules/.bin/jest", "--no-cache", FLOM_URL=stage.service.url)

@@ -34,17 +34,19 @@ SHORT_TTL_MS = 8000
 class Scenario(NamedTuple):
     run: Callable[[Stage], None]
     clients: Sequence[str]
+    alone: bool
 
 
 SCENARIOS: list[Scenario] = []
 
 
-def scenario(*clients: str) -> Callable[[Callable[[Stage], None]], None]:
+def scenario(*clients: str, alone: bool = False) -> Callable[[Callable[[Stage], None]], None]:
     """Add a function to the list of scenarios, for the given clients.
 
-    The default omits asyncio, which differs from python only in how a block begins and ends.
+    The default omits asyncio, which differs from python only in how a block begins and ends. A scenario that
+    needs all processors runs alone, after the others.
     """
-    return lambda run: SCENARIOS.append(Scenario(run, clients or ("python", "node")))
+    return lambda run: SCENARIOS.append(Scenario(run, clients or ("python", "node"), alone))
 
 
 def environment(**variables: str) -> dict[str, str]:

@@ -1,14 +1,21 @@
+/// <reference lib="esnext.disposable" />
+
 export interface ClientOptions {
   /** The bearer token, or a function that returns the current one. Defaults to `$FLOM_TOKEN`. */
   token?: string | (() => string | Promise<string>);
   /** A PEM file with the certificate authorities to trust. Defaults to `$FLOM_CA_FILE`. */
   caFile?: string;
-  /** The time after which the server frees the locks of a client that has died. Defaults to 30 seconds. */
+  /** The time after which the server frees the locks of a client that has fallen silent. Defaults to 30 seconds. */
   ttlMs?: number;
   /** The time for which a request is repeated if no server answers. Defaults to 10 seconds. */
   timeoutMs?: number;
   /** How others see this client. Defaults to `user@host program[pid]`. */
   name?: string;
+  /**
+   * Whether the server frees the locks a second after this process has ended, which is the default. Turn it off if
+   * child processes continue the work, or if a proxy preserves the client's address and port.
+   */
+  crashDetection?: boolean;
 }
 
 export interface LockOptions {
@@ -61,6 +68,10 @@ export interface HeldLock {
   readonly signal: AbortSignal;
   /** Releases the lock. Rejects with a {@link LockLostError} if it was lost. Does nothing when it is called again. */
   readonly release: () => Promise<void>;
+  /** Makes a lock with `holdMs` last for at least this time from now. Resolves when a server has confirmed that. */
+  readonly extend: (holdMs: number) => Promise<void>;
+  /** Releases the lock at the end of an `await using` block. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** A client of a flomd server or cluster. It needs no closing. */
@@ -83,6 +94,9 @@ export class Client {
    * `options.signal`.
    */
   acquire(resource: Resource, options?: LockOptions): Promise<HeldLock>;
+
+  /** Returns a client whose lock would block this one now, if there is one. Needs flomd 1.1.0. */
+  holder(resource: Resource, options?: { shared?: boolean }): Promise<Holder | undefined>;
 }
 
 /** A client whose lock blocks a request. */
@@ -110,6 +124,9 @@ export class LockBusyError extends FlomdError {
   /** A client that holds the lock; undefined if only earlier waiters blocked the request. */
   readonly holder: Holder | undefined;
 }
+
+/** The request would wait forever, because of a lock whose callback awaits it. */
+export class DeadlockError extends LockBusyError {}
 
 /** The lock ended before it was released, so another client may have it. */
 export class LockLostError extends FlomdError {}

@@ -1,3 +1,7 @@
+'use strict';
+
+const { clearTimeout, setTimeout } = require('node:timers');
+
 // Node drops a signal whose listener is removed before it runs, so brief requests do not listen at all.
 const LISTEN_AFTER_MS = 100;
 
@@ -13,7 +17,7 @@ let exiting;
  * @param {AbortSignal | undefined} signal
  * @param {(signal: AbortSignal) => Promise<T>} request
  */
-export async function cancellable(signal, request) {
+async function cancellable(signal, request) {
   signal?.throwIfAborted();
   const controller = new AbortController();
   const forward = () => controller.abort(signal?.reason);
@@ -42,3 +46,5 @@ function onInterrupt() {
     process.kill(process.pid, 'SIGINT');
   });
 }
+
+exports.cancellable = cancellable;

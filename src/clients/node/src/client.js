@@ -1,15 +1,20 @@
-import { hostname, userInfo } from 'node:os';
-import { basename } from 'node:path';
-import { cancellable } from './cancellation.js';
-import { quote } from './errors.js';
-import { HeldLock } from './held.js';
-import { Request } from './lease.js';
-import { duration } from './time.js';
-import { Transport } from './transport.js';
+'use strict';
+
+const { readFileSync } = require('node:fs');
+const { hostname, userInfo } = require('node:os');
+const { basename } = require('node:path');
+const { types } = require('node:util');
+const { newOwner, runBlock } = require('./blocks.js');
+const { cancellable } = require('./cancellation.js');
+const { quote } = require('./errors.js');
+const { HeldLock } = require('./held.js');
+const { Request } = require('./request.js');
+const { Service } = require('./service.js');
+const { duration } = require('./time.js');
+const { Transport } = require('./transport.js');
 
 /**
  * @import * as api from './api.js'
- * @import { Service } from './lease.js'
  */
 
 const DEFAULT_URL = 'http://127.0.0.1:8080';
@@ -21,7 +26,7 @@ const MAX_RESPONSE_MS = 5000;
  *
  * @implements {api.Client}
  */
-export class Client {
+class Client {
   /** @type {Service} */
   #service;
 
@@ -31,7 +36,15 @@ export class Client {
    */
   constructor(url = process.env.FLOM_URL || DEFAULT_URL, options = {}) {
     const { FLOM_TOKEN, FLOM_CA_FILE } = process.env;
-    const { token = FLOM_TOKEN, caFile = FLOM_CA_FILE, ttlMs = 30_000, timeoutMs = 10_000, name, ...unknown } = options;
+    const {
+      token = FLOM_TOKEN,
+      caFile = FLOM_CA_FILE,
+      ttlMs = 30_000,
+      timeoutMs = 10_000,
+      name,
+      crashDetection = true,
+      ...unknown
+    } = options;
     rejectUnknown(unknown);
     if (typeof url !== 'string' && !Array.isArray(url))
       throw new TypeError('the first argument must be a URL, an array of URLs or undefined');
@@ -39,8 +52,13 @@ export class Client {
       throw new RangeError(`ttlMs and timeoutMs must be positive numbers, not ${ttlMs} and ${timeoutMs}`);
     }
     const urls = typeof url === 'string' ? url.split(',') : url;
-    const transport = new Transport(urls, token, caFile, Math.min(ttlMs / 6, timeoutMs, MAX_RESPONSE_MS));
-    this.#service = { transport, ttlMs, timeoutMs, name: name ?? describeProcess(), idleLeases: [] };
+    const transport = new Transport(
+      urls,
+      token,
+      caFile ? readFileSync(caFile) : undefined,
+      Math.min(ttlMs / 6, timeoutMs, MAX_RESPONSE_MS),
+    );
+    this.#service = new Service(transport, { ttlMs, timeoutMs, name: name ?? describeProcess(), crashDetection });
   }
 
   /**
@@ -54,14 +72,25 @@ export class Client {
     if (typeof options === 'function' && callback === undefined) return this.withLock(resource, {}, options);
     if (typeof options === 'function' || typeof callback !== 'function')
       throw new TypeError('the last argument must be the callback');
-    const lock = await this.acquire(resource, options);
+    const owner = await newOwner();
+    const lock = await this.#acquire(resource, options, owner);
+    let result;
     try {
       lock.signal.throwIfAborted();
-      return await callback(lock);
-    } finally {
-      // A loss replaces the callback's result, and also its error, which is often a consequence of the loss.
-      await lock.release();
+      result = await runBlock(owner, () => callback(lock));
+      if (types.isGeneratorObject(result))
+        throw new TypeError(
+          'the callback returned a generator, which would run without the lock; use acquire inside it',
+        );
+    } catch (error) {
+      // The callback's error is often a consequence of the loss, so the loss comes first.
+      await lock.release().catch((loss) => {
+        throw loss === error || Object(error).cause === loss ? loss : Object.assign(loss, { cause: error });
+      });
+      throw error;
     }
+    await lock.release();
+    return result;
   }
 
   /**
@@ -70,14 +99,38 @@ export class Client {
    * @returns {Promise<api.HeldLock>}
    */
   async acquire(resource, options = {}) {
+    return this.#acquire(resource, options, await newOwner());
+  }
+
+  /**
+   * @param {api.Resource} resource
+   * @param {{ shared?: boolean }} [options]
+   */
+  async holder(resource, { shared = false, ...unknown } = {}) {
+    rejectUnknown(unknown);
+    return (await this.#service.transport.send('POST', '/holder', '', parametersOf(resource, shared))).holder;
+  }
+
+  /**
+   * @param {api.Resource} resource
+   * @param {api.LockOptions | undefined} options
+   * @param {string} owner
+   */
+  async #acquire(resource, options = {}, owner) {
+    if (typeof options !== 'object')
+      throw new TypeError(`the options must be an object, such as { waitMs: 5000 }, not ${quote(options)}`);
     const { waitMs = Infinity, holdMs, keepMs, shared = false, priority, reason, signal, ...unknown } = options;
     rejectUnknown(unknown);
     if (typeof waitMs !== 'number' || !(waitMs >= 0))
       throw new RangeError(`waitMs must be a number of at least 0, not ${waitMs}`);
-    const parameters = { ...parametersOf(resource, shared), keep: duration(keepMs), priority, reason };
-    const request = new Request(this.#service, parameters, waitMs, holdMs);
-    const grant = await cancellable(signal, (cancelled) => request.run(cancelled));
-    return new HeldLock(this.#service, grant, quote(parameters.resource));
+    const request = new Request(this.#service, {
+      resource: parametersOf(resource, shared),
+      options: { hold: duration(holdMs), keep: duration(keepMs), priority, reason },
+      waitMs,
+      holdMs: holdMs ?? Infinity,
+      owner,
+    });
+    return new HeldLock(request, await cancellable(signal, (cancelled) => request.run(cancelled)));
   }
 }
 
@@ -94,13 +147,13 @@ function parametersOf(resource, shared) {
     rejectUnknown(unknown);
     return { kind: 'semaphore', resource: `${text}[${permits}]`, quantity };
   }
-  if (isTexts(pool) && !pool.join('').includes('.')) {
+  if (isTexts(pool) && /^[a-z0-9]*$/i.test(pool.join(''))) {
     const { pool: elements, quantity, element, ...unknown } = /** @type {api.Pool} */ (resource);
     rejectUnknown(unknown);
     return { kind: 'set', resource: elements.join('.'), quantity, element };
   }
   throw new TypeError(
-    `a resource must be a string, an array of strings, a semaphore, or a pool of alphanumeric words, not ${quote(resource)}`,
+    `a resource must be a string, an array of strings, a semaphore, or a pool of alphanumeric words such as "gpu0", not ${quote(resource)}`,
   );
 }
 
@@ -129,3 +182,5 @@ function describeProcess() {
   const program = basename(process.argv[1] ?? 'node');
   return `${user.slice(0, 20)}@${hostname().slice(0, 40)} ${program.slice(0, 25)}[${process.pid}]`;
 }
+
+exports.Client = Client;

@@ -1,3 +1,5 @@
+'use strict';
+
 /** @import { Holder } from './api.js' */
 
 /**
@@ -6,7 +8,7 @@
  * @typedef {{ type?: string, reason?: string, detail?: string, parameter?: string, holder?: Holder }} Problem
  */
 
-export class FlomdError extends Error {
+class FlomdError extends Error {
   name = 'FlomdError';
 
   /**
@@ -23,7 +25,7 @@ export class FlomdError extends Error {
   }
 }
 
-export class LockBusyError extends FlomdError {
+class LockBusyError extends FlomdError {
   name = 'LockBusyError';
 
   /**
@@ -36,23 +38,28 @@ export class LockBusyError extends FlomdError {
   }
 }
 
-export class LockLostError extends FlomdError {
+class DeadlockError extends LockBusyError {
+  name = 'DeadlockError';
+}
+
+class LockLostError extends FlomdError {
   name = 'LockLostError';
 }
 
-export class RefusedError extends FlomdError {
+class RefusedError extends FlomdError {
   name = 'RefusedError';
 }
 
-export class UnavailableError extends FlomdError {
+class UnavailableError extends FlomdError {
   name = 'UnavailableError';
 }
 
 /** @param {Problem} problem */
-export function errorOf(problem) {
+function errorOf(problem) {
   const { holder, reason, detail = JSON.stringify(problem) } = problem;
   switch (problem.type?.split(':').at(-1)) {
     case 'busy':
+      if (reason === 'deadlock') return new DeadlockError(detail.split('; retry with')[0], problem);
       if (holder && (reason === 'busy' || reason === 'timed-out')) {
         const purpose = holder.reason ? ` for ${quote(holder.reason)}` : '';
         return new LockBusyError(`${quote(holder.resource)} is held by ${quote(holder.client)}${purpose}`, problem);
@@ -73,6 +80,15 @@ export function errorOf(problem) {
  *
  * @param {unknown} value
  */
-export function quote(value) {
+function quote(value) {
   return JSON.stringify(value);
 }
+
+exports.DeadlockError = DeadlockError;
+exports.FlomdError = FlomdError;
+exports.LockBusyError = LockBusyError;
+exports.LockLostError = LockLostError;
+exports.RefusedError = RefusedError;
+exports.UnavailableError = UnavailableError;
+exports.errorOf = errorOf;
+exports.quote = quote;

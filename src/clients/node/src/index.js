@@ -1,2 +1,19 @@
-export { Client } from './client.js';
-export { FlomdError, LockBusyError, LockLostError, RefusedError, UnavailableError } from './errors.js';
+'use strict';
+
+const { Client } = require('./client.js');
+const {
+  DeadlockError,
+  FlomdError,
+  LockBusyError,
+  LockLostError,
+  RefusedError,
+  UnavailableError,
+} = require('./errors.js');
+
+exports.Client = Client;
+exports.DeadlockError = DeadlockError;
+exports.FlomdError = FlomdError;
+exports.LockBusyError = LockBusyError;
+exports.LockLostError = LockLostError;
+exports.RefusedError = RefusedError;
+exports.UnavailableError = UnavailableError;

@@ -1,8 +1,19 @@
+'use strict';
+
+const { clearTimeout, setTimeout } = require('node:timers');
+
+// The client gives up its lock this part of the TTL before the server does.
+const SAFETY_MARGIN = 1 / 5;
+// A timer that is late by this much shows that the event loop was blocked.
+const BLOCKED_MS = 500;
+// A new TLS connection needs this many turns of the event loop.
+const MAX_RESTARTS = 5;
+
 /**
  * A point in time. The monotonic clock stands still while the host sleeps, and the wall clock can be set back. The
  * deadline therefore passes as soon as either of them says so.
  */
-export class Deadline {
+class Deadline {
   #monotonic;
   #wall;
 
@@ -22,12 +33,13 @@ export class Deadline {
 }
 
 /**
- * Returns the pause after a failure: exponential backoff with jitter, up to one second.
+ * Returns the pause after a failure: exponential backoff with jitter.
  *
  * @param {number} earlierFailures
+ * @param {number} [longestMs]
  */
-export function backoffMs(earlierFailures) {
-  return Math.min(50 * 2 ** earlierFailures, 1000) * (0.5 + Math.random() / 2);
+function backoffMs(earlierFailures, longestMs = 1000) {
+  return Math.min(50 * 2 ** earlierFailures, longestMs) * (0.5 + Math.random() / 2);
 }
 
 /**
@@ -35,6 +47,31 @@ export function backoffMs(earlierFailures) {
  *
  * @param {number | undefined} ms
  */
-export function duration(ms) {
+function duration(ms) {
   return ms === undefined ? undefined : `${Math.ceil(ms)}ms`;
 }
+
+/**
+ * Starts a timeout, and returns the function that cancels it. If the event loop was blocked, the timeout starts again,
+ * because timers run before the response that has long arrived is read.
+ *
+ * @param {number} ms
+ * @param {() => void} onTimeout
+ */
+function startTimeout(ms, onTimeout) {
+  let started = performance.now();
+  let restarts = 0;
+  const timer = setTimeout(() => {
+    if (performance.now() - started < ms + BLOCKED_MS || ++restarts > MAX_RESTARTS) return onTimeout();
+    started = performance.now();
+    timer.refresh();
+  }, ms).unref();
+  return () => clearTimeout(timer);
+}
+
+exports.BLOCKED_MS = BLOCKED_MS;
+exports.Deadline = Deadline;
+exports.SAFETY_MARGIN = SAFETY_MARGIN;
+exports.backoffMs = backoffMs;
+exports.duration = duration;
+exports.startTimeout = startTimeout;

@@ -1,56 +1,59 @@
-import { readFileSync } from 'node:fs';
-import http from 'node:http';
-import https from 'node:https';
-import { RefusedError, UnavailableError, errorOf } from './errors.js';
+'use strict';
+
+const { RefusedError, UnavailableError, errorOf } = require('./errors.js');
+const { MISDIRECTED_REQUEST, Server } = require('./server.js');
 
 /**
  * @import { ClientOptions } from './api.js'
  * @import { Problem } from './errors.js'
- */
-
-/**
- * The members of the server's responses that the library reads.
- *
- * @typedef {object} Answer
- * @property {string} [state]
- * @property {string} [token]
- * @property {string} [element]
- * @property {string[]} [elements]
- * @property {string} [warning]
- * @property {string | { number: number, reason: string, detail?: string }[]} [lost]
+ * @import { Answer } from './server.js'
  */
 
 /**
  * @typedef {object} SendOptions
- * @property {number} [pollMs] how long the server may delay its response
+ * @property {number} [since] when the caller began to wait for its turn. If all servers have failed since then, so
+ *   does the request, because the timeouts of a long queue would add up
  * @property {AbortSignal} [signal]
- * @property {boolean} [background] whether the program may exit while the request is under way
+ * @property {boolean} [background] whether the request bypasses the queue, and lets the program exit
  */
 
-const MAX_RESPONSE_LENGTH = 1 << 20;
+// The renewer and the event stream have one further connection each.
+const MAX_CONNECTIONS = 8;
 const TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'";
-const MISDIRECTED_REQUEST = 421;
-const UNKNOWN_HOST = 'the server does not accept this host name (status 421); add it to flom.http.allowed-hosts';
 
 /** Sends each request to the first server that can answer it. */
-export class Transport {
+class Transport {
   #servers;
   #token;
-  #timeoutMs;
   #first = 0;
+  #active = 0;
+  /** @type {(() => void)[]} */
+  #queue = [];
+  /** @type {{ time: number, message: string, problem?: Problem }} */
+  #outage = { time: -Infinity, message: '' };
+  /** Counts the times that a server was given up. */
+  failovers = 0;
 
   /**
    * @param {readonly string[]} urls
    * @param {ClientOptions['token']} token
-   * @param {string | undefined} caFile
+   * @param {Buffer | undefined} ca
    * @param {number} timeoutMs the longest time that one server may take to answer
    */
-  constructor(urls, token, caFile, timeoutMs) {
+  constructor(urls, token, ca, timeoutMs) {
     if (urls.length === 0) throw new TypeError('at least one URL is required');
-    const ca = caFile ? readFileSync(caFile) : undefined;
     this.#servers = urls.map((url) => new Server(url.trim(), ca));
     this.#token = token;
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
+  }
+
+  /** The servers, in the order in which they are tried. */
+  get servers() {
+    return [...this.#servers.slice(this.#first), ...this.#servers.slice(0, this.#first)];
+  }
+
+  get failures() {
+    return this.#servers.reduce((sum, server) => sum + server.failures, 0);
   }
 
   /**
@@ -59,23 +62,40 @@ export class Transport {
    * @param {string} method
    * @param {string} path
    * @param {string} secret
-   * @param {object} parameters
+   * @param {object} [parameters]
    * @param {SendOptions} [options]
-   * @returns {Promise<Answer>}
    */
-  async send(method, path, secret, parameters, { pollMs = 0, signal, background = false } = {}) {
-    const body = Buffer.from(JSON.stringify(parameters));
-    const headers = {
-      'Flom-Lease': secret,
-      'Content-Type': 'application/json',
-      'Content-Length': body.length,
-      ...(await this.#authorization()),
-    };
-    const exchange = { method, path, headers, body, timeoutMs: this.#timeoutMs + pollMs, signal, background };
+  async send(method, path, secret, parameters, options = {}) {
+    if (options.background) return this.#send(method, path, secret, parameters, options);
+    const { since = performance.now() } = options;
+    if (this.#active++ >= MAX_CONNECTIONS) await new Promise((resolve) => this.#queue.push(() => resolve(undefined)));
+    try {
+      options.signal?.throwIfAborted();
+      if (this.#outage.time > since) throw new UnavailableError(this.#outage.message, this.#outage.problem);
+      return await this.#send(method, path, secret, parameters, options);
+    } finally {
+      this.#active--;
+      this.#queue.shift()?.();
+    }
+  }
+
+  /**
+   * @param {string} method
+   * @param {string} path
+   * @param {string} secret
+   * @param {object | undefined} parameters
+   * @param {SendOptions} options
+   * @returns {Promise<Answer & Problem>}
+   */
+  async #send(method, path, secret, parameters, { signal, background = false }) {
+    const body = parameters && JSON.stringify(parameters);
+    const headers = await this.headers(secret);
+    if (body) Object.assign(headers, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) });
+    const exchange = { method, path, headers, body, timeoutMs: this.timeoutMs, signal, background };
     const failures = [];
     let problem;
     let permanent = 0;
-    for (const server of [...this.#servers.slice(this.#first), ...this.#servers.slice(0, this.#first)]) {
+    for (const server of this.servers) {
       const { status, answer, failure, untrusted } = await server.exchange(exchange);
       signal?.throwIfAborted();
       if (answer && status < 300) return answer;
@@ -84,90 +104,27 @@ export class Transport {
       if (tooOld || untrusted || status === MISDIRECTED_REQUEST) permanent++;
       problem = answer ?? problem;
       failures.push(`${server.url}: ${tooOld ? TOO_OLD : (failure ?? answer?.detail ?? `status ${status}`)}`);
+      server.distrust();
+      this.failovers++;
       this.#first = (this.#servers.indexOf(server) + 1) % this.#servers.length;
     }
-    throw new (permanent === failures.length ? RefusedError : UnavailableError)(failures.join('; '), problem);
+    const message = failures.join('; ');
+    if (permanent === failures.length) throw new RefusedError(message, problem);
+    this.#outage = { time: performance.now(), message, problem };
+    throw new UnavailableError(message, problem);
   }
 
-  async #authorization() {
+  async token() {
     const token = (typeof this.#token === 'function' ? await this.#token() : this.#token)?.trim();
-    if (!token) return {};
-    if (!/^[!-~]+$/.test(token)) throw new TypeError('the token must consist of visible ASCII characters');
-    return { Authorization: `Bearer ${token}` };
+    if (token && !/^[!-~]+$/.test(token)) throw new TypeError('the token must consist of visible ASCII characters');
+    return token;
+  }
+
+  /** @param {string} secret */
+  async headers(secret) {
+    const token = await this.token();
+    return { ...(secret && { 'Flom-Lease': secret }), ...(token && { Authorization: `Bearer ${token}` }) };
   }
 }
 
-/** One address and its idle connections. */
-class Server {
-  #protocol;
-  #agent;
-
-  /**
-   * @param {string} url
-   * @param {Buffer | undefined} ca
-   */
-  constructor(url, ca) {
-    if (!/^https?:\/\/[^@?#]+$/.test(url) || !URL.canParse(url)) {
-      // The message omits the URL, which may contain a password.
-      throw new TypeError('a URL must have the form http[s]://host[:port][/path], without credentials or a query');
-    }
-    this.#protocol = url.startsWith('https') ? https : http;
-    if (ca && this.#protocol === http)
-      throw new TypeError(`a certificate authority is set, but ${url} does not use https`);
-    this.url = url.replace(/\/+$/, '');
-    this.#agent = new this.#protocol.Agent({ keepAlive: true, ca });
-  }
-
-  /**
-   * Sends one request. A failure is a result, so that no error of Node, which may refer to the headers, escapes.
-   *
-   * @param {{ method: string, path: string, headers: http.OutgoingHttpHeaders, body: Buffer, timeoutMs: number,
-   *   signal: AbortSignal | undefined, background: boolean }} exchange
-   * @returns {Promise<{ status: number, answer?: Answer & Problem, failure?: string, untrusted?: boolean }>}
-   */
-  async exchange(exchange) {
-    const { method, path, headers, body, timeoutMs, signal, background } = exchange;
-    const request = this.#protocol.request(`${this.url}/api/v1/lease${path}`, {
-      method,
-      headers,
-      signal,
-      agent: this.#agent,
-    });
-    if (background) request.once('socket', (socket) => socket.unref());
-    const timer = setTimeout(() => request.destroy(new Error('timed out')), timeoutMs).unref();
-    try {
-      /** @type {http.IncomingMessage} */
-      const response = await new Promise((resolve, reject) => {
-        request.on('response', resolve).on('error', reject).end(body);
-      });
-      let text = '';
-      for await (const chunk of response.setEncoding('utf8')) {
-        text += chunk;
-        if (text.length > MAX_RESPONSE_LENGTH) break;
-      }
-      const status = response.statusCode ?? 0;
-      if (status === MISDIRECTED_REQUEST) return { status, failure: UNKNOWN_HOST };
-      const answer = parse(text);
-      return answer ? { status, answer } : { status, failure: `status ${status}, which is not a flomd response` };
-    } catch (error) {
-      const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
-      // The server may have closed the idle connection.
-      if (request.reusedSocket && (code === 'ECONNRESET' || code === 'EPIPE')) return this.exchange(exchange);
-      return { status: 0, failure: message || code, untrusted: /CERT|UNABLE_TO_VERIFY/.test(code ?? '') };
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-}
-
-/**
- * @param {string} text
- * @returns {(Answer & Problem) | undefined}
- */
-function parse(text) {
-  try {
-    return text.trimStart().startsWith('{') ? JSON.parse(text) : undefined;
-  } catch {
-    return undefined;
-  }
-}
+exports.Transport = Transport;

@@ -2,6 +2,7 @@
 import * as flomd from '../../node/src/index.js';
 
 for (const [name, value] of Object.entries(flomd)) {
+  if (typeof value !== 'function') continue;
   console.log(`export ${name}`);
   for (let type = value; type?.prototype; type = Object.getPrototypeOf(type)) {
     if (type !== value) {

@@ -7,10 +7,9 @@ import os
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
-from ._http import Transport
-from ._lease import Service
+from ._http import Transport, servers_of
 from ._lock import Lock, LockOptions
-from ._support import Pool
+from ._service import Service
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -27,9 +26,11 @@ class Client:
         url: One URL, or several as a list or separated by commas. Defaults to ``$FLOM_URL``, then to this host.
         token: The bearer token, or a function that returns the current one. Defaults to ``$FLOM_TOKEN``.
         ca_file: A PEM file with the certificate authorities to trust. Defaults to ``$FLOM_CA_FILE``.
-        ttl: Seconds after which the server frees the locks of a client that has died.
+        ttl: Seconds after which the server frees the locks of a client that has fallen silent.
         timeout: Seconds for which a request is repeated if no server answers.
         name: How others see this client. Defaults to ``user@host program[pid]``.
+        crash_detection: Whether the server frees the locks a second after this process has ended. Turn it off if child
+            processes continue the work, or if a proxy preserves the client's address and port.
     """
 
     def __init__(
@@ -41,18 +42,25 @@ class Client:
         ttl: float = 30,
         timeout: float = 10,
         name: str | None = None,
+        crash_detection: bool = True,
     ) -> None:
         if not (0 < ttl < math.inf and timeout > 0):
             raise ValueError(f"ttl and timeout must be positive numbers of seconds, not {ttl!r} and {timeout!r}")
         if url is None:
             url = os.environ.get("FLOM_URL") or DEFAULT_URL
-        transport = Transport(
-            url.split(",") if isinstance(url, str) else url,
-            os.environ.get("FLOM_TOKEN") if token is None else token,
-            ca_file or os.environ.get("FLOM_CA_FILE"),
-            min(ttl / 6, timeout, MAX_RESPONSE_TIME),
-        )
-        self._service = Service(transport, ttl, timeout, name, Pool())
+        servers = servers_of(url.split(",") if isinstance(url, str) else url, ca_file or os.environ.get("FLOM_CA_FILE"))
+        bearer = os.environ.get("FLOM_TOKEN") if token is None else token
+        services: dict[int, Service] = {}
+
+        def service() -> Service:
+            """Return the state of this process. A forked child must not use the lease or the sockets of its parent."""
+            pid = os.getpid()
+            if pid not in services:
+                transport = Transport(servers, bearer, min(ttl / 6, timeout, MAX_RESPONSE_TIME))
+                services.setdefault(pid, Service(transport, ttl, timeout, name, crash_detection))
+            return services[pid]
+
+        self._service = service
 
     def lock(self, name: str, *more: str, shared: bool = False, **options: Unpack[LockOptions]) -> Lock:
         """Return the lock with this name, which may be any text. Several names are acquired together or not at all.
@@ -76,8 +84,11 @@ class Client:
 
         Elements consist of letters and digits. All clients of a pool must list the same ones in the same order.
         """
-        if not isinstance(elements, Sequence) or isinstance(elements, str) or "." in "".join(elements):
-            raise ValueError(f"elements must be a list of alphanumeric words, not {elements!r}")
+        if not isinstance(elements, Sequence) or isinstance(elements, str) or not "".join(elements).isalnum():
+            raise ValueError(
+                f"elements must be a list of alphanumeric words, not {elements!r}; "
+                "use names such as 'gpu0', and map them to your own"
+            )
         parameters = {"kind": "set", "resource": ".".join(elements), "quantity": quantity, "element": element}
         return Lock(self._service, elements, parameters, options)
 

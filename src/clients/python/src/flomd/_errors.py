@@ -38,8 +38,11 @@ class LockBusyError(FlomdError):
     @property
     def holder(self) -> Holder | None:
         """A client that holds the lock, or None if only earlier waiters blocked the request."""
-        holder = self._problem.get("holder")
-        return Holder(holder["resource"], holder["client"], holder.get("reason")) if holder else None
+        return holder_in(self._problem)
+
+
+class DeadlockError(LockBusyError):
+    """The request would wait forever, because of a lock that an enclosing block holds."""
 
 
 class LockLostError(FlomdError):
@@ -58,6 +61,8 @@ def error_of(problem: dict[str, Any]) -> FlomdError:
     """Convert a problem response (RFC 9457) to an exception."""
     detail = str(problem.get("detail") or problem)
     kind = FlomdError(detail, problem).type
+    if kind == "busy" and problem.get("reason") == "deadlock":
+        return DeadlockError(detail.partition("; retry with")[0], problem)
     if kind == "busy":
         holder = problem.get("holder")
         if holder and problem.get("reason") in ("busy", "timed-out"):
@@ -69,3 +74,8 @@ def error_of(problem: dict[str, Any]) -> FlomdError:
     if kind in ("lease-over", "no-such-lease"):
         return LockLostError("the server no longer has the lease", {**problem, "reason": "lease-over"})
     return RefusedError(detail, problem)
+
+
+def holder_in(answer: dict[str, Any]) -> Holder | None:
+    holder = answer.get("holder")
+    return Holder(holder["resource"], holder["client"], holder.get("reason")) if holder else None

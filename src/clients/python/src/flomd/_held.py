@@ -1,18 +1,16 @@
-"""A lock while it is held: renewal, loss and release."""
+"""A lock while it is held."""
 
 from __future__ import annotations
 
+import math
 import os
 import threading
 import time
-from collections.abc import Callable
 
-from ._errors import FlomdError, LockLostError, UnavailableError
-from ._lease import Grant, Request
-from ._support import Deadline, log, pauses
-
-# Timers stand still while the host sleeps, so the clocks are checked at least this often.
-MAX_CHECK_INTERVAL = 1.0
+from ._errors import LockLostError, UnavailableError
+from ._http import Json
+from ._request import Request, in_lane
+from ._support import duration, log, pauses
 
 
 class HeldLock:
@@ -24,41 +22,50 @@ class HeldLock:
         lost: An event that is set when the lock is lost.
     """
 
-    def __init__(self, request: Request, grant: Grant, label: str, on_lost: Callable[[LockLostError], object]) -> None:
+    def __init__(self, request: Request) -> None:
+        assert request.lease
+        answer = request.answer
         self._request = request
-        self._lease, answer, self._hold = grant
-        self._number = self._lease.number
-        self._label = label
+        self._lease = request.lease
         self._pid = os.getpid()
-        self._loss: LockLostError | None = None
-        self._last_failure: Exception | None = None
-        self._unreleased = threading.Lock()
+        self._released = threading.Lock()
         self.token: int = int(answer["token"])
         self.elements: tuple[str, ...] = tuple(answer.get("elements") or answer.get("element", "").split())
-        self.lost = threading.Event()
+        self.lost = request.lost
         if "warning" in answer:
-            log.warning("%s: %s", label, answer["warning"])
-        self.check()
-        threading.Thread(target=self._watch, args=(on_lost,), name="flomd-watch", daemon=True).start()
+            log.warning("%s: %s", request.label, answer["warning"])
+        if not self.is_held():
+            request.abandon()
+            self.check()
 
     def __repr__(self) -> str:
-        return f"<HeldLock {self._label} token={self.token} held={self.is_held()}>"
+        return f"<HeldLock {self._request.label} token={self.token} held={self.is_held()}>"
 
     def is_held(self) -> bool:
         """Return whether this process still holds the lock. Reads the clocks, and sends no request."""
-        if os.getpid() != self._pid or self._request.over.is_set():
+        if os.getpid() != self._pid or self._released.locked():
             return False
-        if self._hold.passed():
-            self._lose("expired", "its hold time has expired")
-        elif self._lease.validity.passed():
-            cause = self._last_failure or "the process may have been suspended"
-            self._lose("not-renewed", f"its lease was not renewed in time ({cause})")
-        return not self._request.over.is_set()
+        self._lease.check(self._request)
+        return self._request.loss is None
 
     def check(self) -> None:
         """Raise LockLostError unless this process still holds the lock."""
         if not self.is_held():
-            raise self._loss or LockLostError(f"the lock {self._label} is not held by this process")
+            raise self._request.loss or LockLostError(f"the lock {self._request.label} is not held by this process")
+
+    def extend(self, hold: float) -> None:
+        """Make a lock with a hold time last for at least ``hold`` seconds from now. Waits for the server.
+
+        Raises:
+            LockLostError: The lock is lost.
+            UnavailableError: No server confirmed the time, so the lock keeps its old one.
+        """
+        self._extend(hold, time.monotonic())
+
+    async def extend_async(self, hold: float) -> None:
+        """Like extend(), but without blocking the event loop."""
+        self.check()
+        await in_lane(self._request.later_lane(), lambda since: self._extend(hold, since))
 
     def release(self) -> None:
         """Release the lock. Does nothing in a forked child, or when it is called again.
@@ -66,67 +73,68 @@ class HeldLock:
         Raises:
             LockLostError: The lock was lost before this call.
         """
-        if os.getpid() != self._pid or not self._unreleased.acquire(blocking=False):
-            return
-        self.is_held()
-        self._request.over.set()
-        if self._loss:
-            self._lease.end()
-            raise self._loss
-        give_up, backoff = Deadline(self._request.service.timeout), pauses()
+        if self._end():
+            self._release(time.monotonic())
+
+    async def release_async(self) -> None:
+        """Like release(), but without blocking the event loop."""
+        if self._end():
+            await in_lane(self._request.later_lane(), self._release)
+
+    def _extend(self, hold: float, since: float) -> None:
+        request = self._request
+        if request.terms.hold == math.inf:
+            raise ValueError(f"the lock {request.label} has no hold time to extend; it is held until it is released")
+        if not 0 < hold < math.inf:
+            raise ValueError(f"hold must be a positive number of seconds, not {hold!r}")
+        self.check()
+        deadline = request.hold_deadline(hold)
+        try:
+            self._send("PUT", {**request.terms.resource, "hold": duration(hold)}, since, request.service.timeout)
+        except LockLostError as error:
+            self._lease.lose(request.number, str(error.reason), str(error), error.detail)
+        self.check()
+        if deadline.remaining() > request.hold.remaining():
+            request.hold = deadline
+
+    def _end(self) -> bool:
+        if os.getpid() != self._pid or not self._released.acquire(blocking=False):
+            return False
+        self._lease.check(self._request)
+        self._lease.releasing.add(self._request.number)
+        self._lease.remove(self._request.number)
+        return True
+
+    def _release(self, since: float) -> None:
+        request, failures = self._request, self._lease.transport.failures
+        answer: Json = {}
+        try:
+            answer = self._send("DELETE", None, since, 0 if request.loss else request.service.timeout)
+        except LockLostError as error:
+            raise request.loss or request.lost_error("lease-over", str(error), error.detail) from None
+        except BaseException as error:
+            request.abandon()
+            if not isinstance(error, Exception):
+                raise
+            if not request.loss:
+                log.warning("the lock %s could not be released, and stays taken for now: %s", request.label, error)
+        finally:
+            self._lease.releasing.discard(request.number)
+        if request.loss:
+            raise request.loss
+        if "lost" in answer:
+            raise request.lost_error(answer["lost"], answer["lost"])
+        # After a failure, the request that the server has forgotten may have ended through this very release.
+        if "forgotten" in answer and failures == self._lease.transport.failures:
+            raise request.lost_error("revoked", "the server no longer has it")
+
+    def _send(self, method: str, parameters: Json | None, since: float, timeout: float) -> Json:
+        give_up, backoff = since + timeout, pauses()
         while True:
             try:
-                answer = self._lease.send("DELETE", f"/locks/{self._number}")
-                break
-            except LockLostError as error:
-                raise self._lost_error("lease-over", str(error), error.detail) from None
-            except FlomdError as error:
-                if give_up.passed() or not isinstance(error, UnavailableError):
-                    log.warning(
-                        "the lock %s could not be released, and will expire with its lease: %s", self._label, error
-                    )
-                    return
-                time.sleep(next(backoff))
-        if "lost" in answer:
-            raise self._lost_error(answer["lost"], answer["lost"])
-        self._request.service.idle_leases.put(self._lease)
-
-    def _watch(self, on_lost: Callable[[LockLostError], object]) -> None:
-        """Start renewals and report the loss. Never does I/O itself, so that no request can delay the report."""
-        renewer: threading.Thread | None = None
-        while self.is_held():
-            if self._lease.renewal.passed() and not (renewer and renewer.is_alive()):
-                renewer = threading.Thread(target=self._renew, name="flomd-renew", daemon=True)
-                renewer.start()
-            due = self._lease.renewal.remaining()
-            if due <= 0:
-                due = self._request.service.ttl / 20
-            self._request.over.wait(
-                min(due, self._lease.validity.remaining(), self._hold.remaining(), MAX_CHECK_INTERVAL)
-            )
-        if self._loss:
-            log.warning("%s", self._loss)
-            on_lost(self._loss)
-
-    def _renew(self) -> None:
-        try:
-            answer = self._lease.send("PUT", "")
-        except LockLostError as error:
-            self._lose("lease-over", str(error), error.detail)
-        except Exception as error:
-            log.info("the lock %s was not renewed: %s", self._label, error)
-            self._last_failure = error
-        else:
-            self._last_failure = None
-            for lost in answer.get("lost", ()):
-                if lost["number"] == self._number:
-                    self._lose(lost["reason"], lost.get("detail", lost["reason"]), lost.get("detail"))
-
-    def _lose(self, reason: str, explanation: str, detail: str | None = None) -> None:
-        if not self._request.over.is_set():
-            self._loss = self._lost_error(reason, explanation, detail)
-            self._request.over.set()
-            self.lost.set()
-
-    def _lost_error(self, reason: str, explanation: str, detail: str | None = None) -> LockLostError:
-        return LockLostError(f"the lock {self._label} was lost: {explanation}", {"reason": reason, "detail": detail})
+                return self._lease.send(method, f"/locks/{self._request.number}", parameters, since)
+            except UnavailableError:
+                if time.monotonic() >= give_up:
+                    raise
+            time.sleep(next(backoff))
+            since = time.monotonic()

@@ -2,28 +2,35 @@
 
 from __future__ import annotations
 
-import http.client
 import json
+import math
 import os
+import queue
 import re
+import socket
 import ssl
+import time
 import weakref
 from collections.abc import Callable, Sequence
 from typing import Any
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
+from ._connection import Connection
 from ._errors import RefusedError, UnavailableError, error_of
-from ._support import Pool, log
+from ._support import log
 
 Json = dict[str, Any]
 
-MAX_RESPONSE_BYTES = 1 << 20
+# The renewer and the event stream have one further connection each.
+MAX_CONNECTIONS = 8
+MISDIRECTED_REQUEST = 421
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
 UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
+_TOKEN = re.compile("[!-~]+")
 
 
 class Server:
-    """One address and its idle connections."""
+    """One address. Immutable."""
 
     def __init__(self, url: str, tls: ssl.SSLContext | None) -> None:
         parts = urlsplit(url.strip())
@@ -35,86 +42,93 @@ class Server:
         self.url = parts.geturl().rstrip("/")
         self._tls = (tls or ssl.create_default_context()) if parts.scheme == "https" else None
         self._address = (parts.hostname, parts.port or (443 if self._tls else 80))
-        self._path = parts.path.rstrip("/") + "/api/v1/lease"
-        self._idle: Pool[http.client.HTTPConnection] = Pool()
-        weakref.finalize(self, _close_all, self._idle)
+        self._host = parts.netloc if parts.netloc.isascii() else parts.hostname.encode("idna").decode()
+        self._path = quote(parts.path.rstrip("/"), safe="/%:;,=+") + "/api/v1/lease"
 
-    def exchange(
-        self, method: str, path: str, headers: dict[str, str], body: bytes, timeout: float, poll: float
-    ) -> tuple[int, bytes]:
-        """Return the status and body of the response, which the server may delay by ``poll`` seconds."""
-        idle = self._idle.take()
-        connection = idle or self._connect(timeout)
-        try:
-            connection.sock.settimeout(timeout + poll)
-            connection.request(method, self._path + path, body, headers)
-            with connection.getresponse() as response:
-                content = response.read(MAX_RESPONSE_BYTES)
-                reusable = response.isclosed() and not response.will_close
-        except BaseException as error:
-            connection.close()
-            if idle and isinstance(error, (ConnectionError, ssl.SSLError)):
-                # The server has closed the idle connection, and probably the older ones as well.
-                _close_all(self._idle)
-                return self.exchange(method, path, headers, body, timeout, poll)
-            raise
-        if reusable:
-            self._idle.put(connection)
-        else:
-            connection.close()
-        return response.status, content
+    def connect(self, timeout: float) -> socket.socket:
+        plain = socket.create_connection(self._address, timeout)
+        plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return self._tls.wrap_socket(plain, server_hostname=self._address[0]) if self._tls else plain
 
-    def _connect(self, timeout: float) -> http.client.HTTPConnection:
-        connection = (
-            http.client.HTTPSConnection(*self._address, timeout=timeout, context=self._tls)
-            if self._tls
-            else http.client.HTTPConnection(*self._address, timeout=timeout)
-        )
-        connection.connect()
-        return connection
+    def message(self, method: str, path: str, headers: str, parameters: Json | None = None) -> bytes:
+        body = ""
+        if method in ("POST", "PUT"):
+            body = json.dumps(parameters or {})
+            headers += f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n"
+        return f"{method} {self._path}{path} HTTP/1.1\r\nHost: {self._host}\r\n{headers}\r\n{body}".encode()
 
 
-def _close_all(connections: Pool[http.client.HTTPConnection]) -> None:
-    while connection := connections.take():
-        connection.close()
+def servers_of(urls: Sequence[str], ca_file: str | os.PathLike[str] | None) -> list[Server]:
+    if not urls:
+        raise ValueError("at least one URL is required")
+    tls = ssl.create_default_context(cafile=ca_file) if ca_file else None
+    return [Server(url, tls) for url in urls]
 
 
 class Transport:
-    """Sends each request to the first server that can answer it. Thread-safe."""
+    """Sends each request to the first server that can answer it. Thread-safe, but for one process only.
 
-    def __init__(
-        self,
-        urls: Sequence[str],
-        token: str | Callable[[], str] | None,
-        ca_file: str | os.PathLike[str] | None,
-        timeout: float,
-    ) -> None:
-        if not urls:
-            raise ValueError("at least one URL is required")
-        tls = ssl.create_default_context(cafile=ca_file) if ca_file else None
-        self._servers = [Server(url, tls) for url in urls]
+    Attributes:
+        server: The server that is tried first.
+        failures: Counts the failed exchanges, after each of which a request may have been sent again.
+        failovers: Counts the times that a server was given up.
+    """
+
+    def __init__(self, servers: list[Server], token: str | Callable[[], str] | None, timeout: float) -> None:
+        self.server = servers[0]
+        self.timeout = timeout
+        self.failures = self.failovers = 0
+        self._servers = servers
         self._token = token
-        self._timeout = timeout
-        self._first = 0
+        self._outage: tuple[float, str, Json] = (-math.inf, "", {})
+        self._idle: dict[Server, list[Connection]] = {server: [] for server in servers}
+        self._permits: queue.SimpleQueue[None] = queue.SimpleQueue()
+        for _ in range(MAX_CONNECTIONS):
+            self._permits.put(None)
+        weakref.finalize(self, _close_all, *self._idle.values())
 
-    def send(self, method: str, path: str, secret: str, parameters: Json, poll: float = 0) -> Json:
-        """Try each server once. All requests of the API are idempotent, so callers may repeat them."""
-        headers = {"Flom-Lease": secret, "Content-Type": "application/json", **self._authorization()}
-        body = json.dumps(parameters).encode()
+    def send(self, method: str, path: str, secret: str, parameters: Json | None, since: float | None) -> Json:
+        """Try each server once. All requests of the API are idempotent, so callers may repeat them.
+
+        Args:
+            since: When the caller began to wait for its turn. If all servers have failed since then, so does this
+                request, because the timeouts of a long queue would add up. None bypasses the queue.
+        """
+        if since is None:
+            return self._send(method, path, secret, parameters)
+        self._permits.get()
+        try:
+            when, message, problem = self._outage
+            if when > since:
+                raise UnavailableError(message, problem)
+            return self._send(method, path, secret, parameters)
+        finally:
+            self._permits.put(None)
+
+    def headers(self, secret: str) -> str:
+        headers = f"Flom-Lease: {secret}\r\n" if secret else ""
+        token = self._token() if callable(self._token) else self._token
+        if not token:
+            return headers
+        if not _TOKEN.fullmatch(token.strip()):
+            raise ValueError("the token must consist of visible ASCII characters")
+        return f"{headers}Authorization: Bearer {token.strip()}\r\n"
+
+    def _send(self, method: str, path: str, secret: str, parameters: Json | None) -> Json:
+        headers = self.headers(secret)
         failures: list[str] = []
         problem: Json = {}
         permanent = 0
-        first = self._first
-        for index in [*range(first, len(self._servers)), *range(first)]:
-            server = self._servers[index]
+        first = self._servers.index(self.server)
+        for server in self._servers[first:] + self._servers[:first]:
             try:
-                status, content = server.exchange(method, path, headers, body, self._timeout, poll)
-            except (OSError, http.client.HTTPException) as error:
+                status, content = self._exchange(server, server.message(method, path, headers, parameters))
+            except OSError as error:
                 failure = str(error) or repr(error)
                 permanent += isinstance(error, ssl.SSLCertVerificationError)
             else:
-                answer = _parse(content)
-                if status == http.HTTPStatus.MISDIRECTED_REQUEST:
+                answer = parse(content)
+                if status == MISDIRECTED_REQUEST:
                     failure = UNKNOWN_HOST
                     permanent += 1
                 elif not answer:
@@ -130,22 +144,55 @@ class Transport:
                     failure, problem = answer.get("detail", f"status {status}"), answer
             log.debug("%s: %s", server.url, failure)
             failures.append(f"{server.url}: {failure}")
-            self._first = (index + 1) % len(self._servers)
-        raise (RefusedError if permanent == len(failures) else UnavailableError)("; ".join(failures), problem)
+            self._distrust(server)
+            self.failovers += 1
+            self.server = self._servers[(self._servers.index(server) + 1) % len(self._servers)]
+        message = "; ".join(failures)
+        if permanent == len(failures):
+            raise RefusedError(message, problem)
+        self._outage = (time.monotonic(), message, problem)
+        raise UnavailableError(message, problem)
 
-    def _authorization(self) -> dict[str, str]:
-        token = self._token() if callable(self._token) else self._token
-        if not token:
-            return {}
-        if not re.fullmatch("[!-~]+", token.strip()):
-            # http.client would put the token into its own message.
-            raise ValueError("the token must consist of visible ASCII characters")
-        return {"Authorization": f"Bearer {token.strip()}"}
+    def _exchange(self, server: Server, message: bytes) -> tuple[int, bytes]:
+        idle = _take(self._idle[server])
+        connection = idle or Connection(server.connect(self.timeout))
+        try:
+            status = connection.request(message)
+            content = connection.body()
+        except BaseException as error:
+            connection.socket.close()
+            if idle and isinstance(error, (ConnectionError, ssl.SSLError)):
+                self._distrust(server)
+                return self._exchange(server, message)
+            raise
+        if connection.reusable:
+            self._idle[server].append(connection)
+        else:
+            connection.socket.close()
+        return status, content
+
+    def _distrust(self, server: Server) -> None:
+        """Close the idle connections, because whatever has broken one has probably broken all."""
+        self.failures += 1
+        _close_all(self._idle[server])
 
 
-def _parse(content: bytes) -> Json | None:
+def _take(connections: list[Connection]) -> Connection | None:
     try:
-        answer = json.loads(content)
+        return connections.pop()
+    except IndexError:
+        return None
+
+
+def _close_all(*pools: list[Connection]) -> None:
+    for pool in pools:
+        while connection := _take(pool):
+            connection.socket.close()
+
+
+def parse(content: bytes) -> Json | None:
+    try:
+        answer = json.loads(content.decode())
     except ValueError:
         return None
     return answer if isinstance(answer, dict) else None

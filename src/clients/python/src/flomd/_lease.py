@@ -1,169 +1,163 @@
-"""Leases, and the request that waits for a lock."""
+"""The client's view of its lease, and of the requests in it."""
 
 from __future__ import annotations
 
 import contextlib
-import getpass
 import math
-import os
 import secrets
-import socket
-import sys
 import threading
-from typing import NamedTuple
+from collections.abc import Callable
 
-from ._errors import FlomdError, LockBusyError, LockLostError, RefusedError, UnavailableError
+from ._errors import LockLostError
 from ._http import Json, Transport
-from ._support import Deadline, Pool, duration, log, pauses
+from ._support import SAFETY_MARGIN, Deadline, duration
 
-# The client gives up its lock this part of the TTL before the server does.
-SAFETY_MARGIN = 1 / 5
-# Proxies close connections that are silent for long.
-MAX_POLL = 20.0
-# The first poll is short, so that its answer soon shows whether a server is reachable.
-FIRST_POLL = 1.0
-# The server limits the wait of a request, so an unlimited wait makes a new request after this time. If the server's
-# limit is lower, the time is halved until the server accepts it.
-MAX_WAIT = 24 * 3600.0
+NEVER = Deadline(math.inf)
 
 
-class Service(NamedTuple):
-    """What the locks of one client share."""
+class Claim:
+    """The state of one request, from its registration until its release.
 
-    transport: Transport
-    ttl: float
-    timeout: float
-    name: str | None
-    idle_leases: Pool[Lease]
+    Attributes:
+        wake: Makes a waiting caller repeat its request. It must not block.
+        interrupt: Stops the holder after a loss. It must not block.
+        hold: When the lock expires. After a loss, when it is released even if its holder never does that.
+    """
+
+    def __init__(self, label: str, on_lost: Callable[[LockLostError], object] | None) -> None:
+        self.label = label
+        self.on_lost = on_lost
+        self.lease: Lease | None = None
+        self.number = 0
+        self.wake: Callable[[], object] = _nothing
+        self.interrupt: Callable[[], object] = _nothing
+        self.hold = NEVER
+        self.loss: LockLostError | None = None
+        self.lost = threading.Event()
+
+    def lost_error(self, reason: str, explanation: str, detail: str | None = None) -> LockLostError:
+        return LockLostError(f"the lock {self.label} was lost: {explanation}", {"reason": reason, "detail": detail})
 
 
 class Lease:
-    """A lease on the server. It serves one lock at a time, and expires when it is no longer used."""
+    """A lease on the server. Thread-safe.
 
-    def __init__(self, service: Service) -> None:
-        self._service = service
-        self._secret = secrets.token_urlsafe(24)
-        self.number = 0
-        self.max_wait = MAX_WAIT
-        self.send("POST", "", {"ttl": duration(service.ttl), "name": service.name or _describe_process()})
+    Attributes:
+        stopping: Lost locks that their holders have not released yet.
+        releasing: Numbers of the locks whose release is under way.
+        orphans: Numbers of finished requests whose release no server has confirmed.
+        unreported: Lost locks whose callbacks have not been called yet.
+        keeper: The object that renews the lease; None while the lease is idle.
+        changed: Wakes the thread that watches the clocks.
+        max_wait: None if the server supports unlimited waits and owners, which flomd 1.0.0 does not.
+    """
 
-    def send(self, method: str, path: str, parameters: Json | None = None, poll: float = 0) -> Json:
+    def __init__(self, transport: Transport, ttl: float) -> None:
+        self.transport = transport
+        self.ttl = ttl
+        self.secret = secrets.token_urlsafe(24)
+        self.validity = Deadline(0)
+        self.waiting: dict[int, Claim] = {}
+        self.held: dict[int, Claim] = {}
+        self.stopping: dict[int, Claim] = {}
+        self.releasing: set[int] = set()
+        self.orphans: set[int] = set()
+        self.unreported: list[Claim] = []
+        self.keeper: object = None
+        self.changed = threading.Event()
+        self.last_number = self.attachments = self.notices = 0
+        self.last_failure: BaseException | None = None
+        self.max_wait: float | None = None
+        self.is_over = False
+        # Reentrant, because a signal handler or a finalizer may release a lock.
+        self.mutex = threading.RLock()
+
+    def send(self, method: str, path: str, parameters: Json | None = None, since: float | None = None) -> Json:
         """Send a request. Its success proves that the lease was renewed, at the earliest when it was sent."""
-        validity = Deadline(self._service.ttl * (1 - SAFETY_MARGIN))
-        renewal = Deadline(self._service.ttl / 3)
-        answer = self._service.transport.send(method, path, self._secret, parameters or {}, poll)
-        self.validity, self.renewal = validity, renewal
+        validity = Deadline(self.ttl * (1 - SAFETY_MARGIN))
+        try:
+            answer = self.transport.send(method, path, self.secret, parameters, since)
+        except LockLostError as error:
+            if error.reason == "lease-over":
+                self.end(error.detail)
+            raise
+        if validity.remaining() > self.validity.remaining():
+            self.validity = validity
         return answer
 
-    def end(self) -> None:
-        """End the lease with its lock or waiting request. If that fails, the lease expires."""
-        with contextlib.suppress(FlomdError):
-            self._service.transport.send("DELETE", "", self._secret, {})
+    def wait_parameters(self, wait: float, owner: str) -> Json:
+        if self.max_wait is None:
+            return {"wait": "forever" if wait == math.inf else duration(wait), "owner": owner}
+        return {"wait": duration(self.max_wait if wait == math.inf else wait)}
+
+    def is_usable(self) -> bool:
+        return not self.is_over and (self.keeper is not None or not self.validity.passed())
+
+    def add(self, claim: Claim) -> bool:
+        """Register a new request. Return whether the lease has a keeper."""
+        with self.mutex:
+            self.last_number += 1
+            claim.lease, claim.number = self, self.last_number
+            self.waiting[claim.number] = claim
+            return self.keeper is not None
+
+    def grant(self, claim: Claim, notices: int) -> bool:
+        """Accept a grant, unless a notice of a loss may have overtaken it, or it is too old to be renewed in time."""
+        with self.mutex:
+            if notices != self.notices or self.validity.remaining() <= self.ttl / 3:
+                return False
+            if self.waiting.pop(claim.number, None):
+                self.held[claim.number] = claim
+        if claim.hold is not NEVER:
+            self.changed.set()
+        return True
+
+    def remove(self, number: int) -> None:
+        with self.mutex:
+            for claims in (self.waiting, self.held, self.stopping):
+                claims.pop(number, None)
+
+    def check(self, claim: Claim) -> None:
+        """Read the clocks, and record the loss if the lock may have expired."""
+        if claim.hold is not NEVER and claim.hold.passed():
+            self.lose(claim.number, "expired", "its hold time has expired")
+        elif self.validity.passed():
+            cause = self.last_failure or "the process may have been suspended"
+            self.lose(claim.number, "not-renewed", f"its lease was not renewed in time ({cause})")
+
+    def lose(self, number: int, reason: str, explanation: str, detail: str | None = None) -> None:
+        with self.mutex:
+            if number in self.waiting:
+                self.notices += 1
+                self.wake(number)
+            claim = self.held.pop(number, None)
+            if claim is None:
+                return
+            claim.loss = claim.lost_error(reason, explanation, detail)
+            claim.hold = Deadline(self.ttl)
+            self.stopping[number] = claim
+            self.unreported.append(claim)
+        claim.lost.set()
+        _call(claim.interrupt)
+        self.changed.set()
+
+    def wake(self, number: int) -> None:
+        if claim := self.waiting.get(number):
+            _call(claim.wake)
+
+    def end(self, detail: str | None) -> None:
+        with self.mutex:
+            if not self.is_over:
+                self.is_over = True
+                for number in [*self.held, *self.waiting]:
+                    self.lose(number, "lease-over", "the server no longer has the lease", detail)
+        self.changed.set()
 
 
-class Grant(NamedTuple):
-    """A lock that the server has granted."""
-
-    lease: Lease
-    answer: Json
-    hold: Deadline
+def _nothing() -> None:
+    pass
 
 
-class Request:
-    """One acquisition of a lock. Another thread may withdraw it."""
-
-    def __init__(self, service: Service, parameters: Json, wait: float, hold: float | None) -> None:
-        self.service = service
-        self.over = threading.Event()
-        self._parameters = parameters
-        self._wait = wait
-        self._hold = math.inf if hold is None else hold
-        self._wait_end = Deadline(wait)
-        self._outage: Deadline | None = None
-        self._lease: Lease | None = None
-        self._has_reached_server = False
-        self._next_poll = FIRST_POLL
-
-    def run(self) -> Grant:
-        """Wait for the lock. Repeats the request after failures, and replaces a lease that has ended."""
-        backoff = pauses()
-        while True:
-            try:
-                return self._poll()
-            except LockBusyError as error:
-                lease, self._lease = self._lease, None
-                # If the request is being withdrawn, another thread may be about to end the lease.
-                if lease and not self.over.is_set():
-                    self.service.idle_leases.put(lease)
-                if error.reason != "timed-out" or self._wait != math.inf:
-                    raise
-            except RefusedError as error:
-                lease = self._lease
-                if error.parameter != "wait" or self._wait != math.inf or not lease or lease.max_wait < 1:
-                    raise
-                lease.max_wait /= 2
-            except (LockLostError, UnavailableError) as error:
-                if self.over.is_set() or error.type == "request-over":
-                    raise
-                if isinstance(error, LockLostError):
-                    self._lease = None
-                self._endure(error)
-                self.over.wait(next(backoff))
-
-    def withdraw(self) -> None:
-        """Leave the queue, or release the lock if it has just been granted."""
-        self.over.set()
-        if lease := self._lease:
-            lease.end()
-
-    def _poll(self) -> Grant:
-        lease = self._lease = self._lease or self._next_lease()
-        # The hold time begins at an unknown moment of a poll. A second request starts it again at a known one.
-        must_repeat = self._hold < math.inf and self._wait > 0
-        while not self.over.is_set():
-            poll = min(self.service.ttl / 3, self._next_poll)
-            # Retry without polling, so that a granted lock arrives even if the server has no capacity for polls.
-            self._next_poll = 0
-            wait = lease.max_wait if self._wait == math.inf else min(self._wait, max(self._wait_end.remaining(), 0.001))
-            hold = Deadline(self._hold - min(self._hold, self.service.ttl) * SAFETY_MARGIN)
-            parameters = {**self._parameters, "wait": duration(wait), "poll": duration(poll)}
-            answer = lease.send("PUT", f"/locks/{lease.number}", parameters, min(poll, wait))
-            self._has_reached_server = True
-            self._outage = None
-            if answer.get("state") == "held":
-                # After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
-                if not must_repeat and lease.validity.remaining() > self.service.ttl / 3:
-                    return Grant(lease, answer, hold)
-                must_repeat = False
-            elif answer.get("state") == "waiting":
-                self._next_poll = MAX_POLL
-            else:
-                raise RefusedError(f"unexpected response: {answer!r}")
-        raise RefusedError("the request was withdrawn")
-
-    def _endure(self, failure: FlomdError) -> None:
-        """Give up after failures for the whole timeout, unless the request has reached a server and may still wait."""
-        self._outage = self._outage or Deadline(self.service.timeout)
-        if self._outage.passed():
-            if self._wait_end.passed() or not self._has_reached_server:
-                raise UnavailableError(str(failure), failure._problem) from None
-            log.warning("still waiting for %r: %s", self._parameters["resource"], failure)
-            self._outage = None
-
-    def _next_lease(self) -> Lease:
-        lease = self.service.idle_leases.take()
-        if lease is None or lease.validity.passed():
-            lease = Lease(self.service)
-            self._has_reached_server = True
-        lease.number += 1
-        return lease
-
-
-def _describe_process() -> str:
-    """Describe this process in the form that the console understands: ``user@host program[pid]``."""
-    try:
-        user = getpass.getuser()
-    except (KeyError, OSError):
-        user = "?"
-    program = os.path.basename(sys.argv[0]) or "python"
-    return f"{user:.20}@{socket.gethostname():.40} {program:.25}[{os.getpid()}]"
+def _call(function: Callable[[], object]) -> None:
+    with contextlib.suppress(RuntimeError):  # The caller's event loop may be closed.
+        function()

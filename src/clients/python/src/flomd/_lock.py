@@ -3,25 +3,23 @@
 from __future__ import annotations
 
 import asyncio
-import concurrent.futures
 import contextlib
 import functools
 import inspect
 import math
-import os
 import sys
-import threading
+import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from typing import Any, TypedDict, TypeVar, cast
 
-from ._errors import LockLostError
+from ._blocks import Block, Blocks, new_owner
+from ._errors import Holder, LockLostError, holder_in
 from ._held import HeldLock
 from ._http import Json
-from ._lease import Request, Service
+from ._request import Request, Terms
+from ._service import Service
 from ._support import duration
 
-T = TypeVar("T")
 F = TypeVar("F", bound=Callable[..., Any])
 
 
@@ -29,7 +27,7 @@ class LockOptions(TypedDict, total=False):
     """Options of all kinds of locks. Times are in seconds.
 
     Attributes:
-        wait: How long to wait for the lock: 0 does not wait, and None (the default) waits without a limit.
+        wait: How long to wait for the lock: 0 does not wait, and None (the default) or True waits without a limit.
         hold: The longest time for which the lock is held. After it, the lock is lost.
         keep: The shortest time, from the grant, for which others cannot get the lock, even if it is released.
         priority: 0 (the default) to 9. Waiters with a higher priority get the lock first.
@@ -45,39 +43,32 @@ class LockOptions(TypedDict, total=False):
     on_lost: Callable[[LockLostError], object] | None
 
 
-@dataclass
-class _Block:
-    """A ``with`` block that is running."""
-
-    held: HeldLock
-    cancelled: bool = False
-
-
 class Lock:
     """A lock with its options, as returned by Client. Threads and tasks may share it. It is not reentrant."""
 
-    def __init__(self, service: Service, names: Sequence[str], parameters: Json, options: LockOptions) -> None:
+    def __init__(
+        self, service: Callable[[], Service], names: Sequence[str], parameters: Json, options: LockOptions
+    ) -> None:
         if unknown := options.keys() - LockOptions.__annotations__.keys():
             raise TypeError(f"unknown option {min(unknown)!r}; allowed: {', '.join(LockOptions.__annotations__)}")
         wait = options.get("wait")
-        self._wait = math.inf if wait is None else wait
-        if not self._wait >= 0:
+        wait = math.inf if wait is None or wait is True else wait
+        if not wait >= 0:
             raise ValueError(f"wait must be None or at least 0, not {wait!r}")
-        self._service = service
-        self._label = ", ".join(map(repr, names))
-        self._hold = options.get("hold")
-        self._on_lost = options.get("on_lost") or (lambda error: None)
-        self._parameters = {
-            **parameters,
-            "hold": duration(self._hold),
+        optional = {
+            "hold": duration(options.get("hold")),
             "keep": duration(options.get("keep")),
             "priority": options.get("priority"),
             "reason": options.get("reason"),
         }
-        self._blocks: dict[object, _Block] = {}
+        given = {name: value for name, value in optional.items() if value is not None}
+        label = ", ".join(map(repr, names))
+        self._service = service
+        self._terms = Terms(label, parameters, given, wait, options.get("hold") or math.inf, options.get("on_lost"))
+        self._blocks = Blocks(label)
 
     def __repr__(self) -> str:
-        return f"<Lock {self._label}>"
+        return f"<Lock {self._terms.label}>"
 
     def acquire(self) -> HeldLock:
         """Wait for the lock. The caller must release the result; a ``with`` statement does both.
@@ -87,51 +78,56 @@ class Lock:
             UnavailableError: No server answered in time.
             RefusedError: The server rejected the request.
         """
-        return self._acquire(self._request(), self._on_lost)
+        return HeldLock(self._request(new_owner()).run())
+
+    async def acquire_async(self) -> HeldLock:
+        """Like acquire(), but without blocking the event loop. Cancelling the task withdraws the request."""
+        return HeldLock(await self._request(new_owner()).run_async())
+
+    def holder(self) -> Holder | None:
+        """Return a client whose lock would block this one now, or None. Needs flomd 1.1.0."""
+        return holder_in(self._service().transport.send("POST", "/holder", "", self._terms.resource, time.monotonic()))
 
     def __enter__(self) -> HeldLock:
-        owner = self._new_owner(threading.get_ident())
-        block = self._blocks[owner] = _Block(self.acquire())
-        return block.held
+        block = Block(self._blocks, sys._getframe(1), None)
+        held = HeldLock(self._request(block.owner).run())
+        try:
+            self._blocks.enter(block, held)
+        except BaseException:
+            held.release()
+            raise
+        return held
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
-        held = self._leave(threading.get_ident()).held
-        with contextlib.suppress(LockLostError) if isinstance(error, KeyboardInterrupt) else contextlib.nullcontext():
-            held.release()
+        try:
+            self._blocks.leave(sys._getframe(1), None).held.release()
+        except LockLostError:
+            if not isinstance(error, KeyboardInterrupt):
+                raise
 
     async def __aenter__(self) -> HeldLock:
-        loop, task = asyncio.get_running_loop(), asyncio.current_task()
-        owner, request = self._new_owner(task), self._request()
-        block: _Block | None = None
-
-        def cancel_block() -> None:
-            if task and block and self._blocks.get(owner) is block:
-                block.cancelled = task.cancel()
-
-        def on_lost(error: LockLostError) -> None:
-            with contextlib.suppress(RuntimeError):  # The loop may be closed.
-                loop.call_soon_threadsafe(cancel_block)
-            self._on_lost(error)
-
+        loop = asyncio.get_running_loop()
+        block = Block(self._blocks, sys._getframe(1), asyncio.current_task())
+        request = self._request(block.owner)
+        request.interrupt = lambda: loop.call_soon_threadsafe(block.cancel)
+        held = HeldLock(await request.run_async())
         try:
-            held = await _in_thread(lambda: self._acquire(request, on_lost))
-        except asyncio.CancelledError:
-            await _in_thread(request.withdraw)
+            self._blocks.enter(block, held)
+        except BaseException:
+            await held.release_async()
             raise
-        held.check()
-        block = self._blocks[owner] = _Block(held)
         return held
 
     async def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
         task = asyncio.current_task()
-        block = self._leave(task)
+        block = self._blocks.leave(sys._getframe(1), task)
         cancelled_by_caller = isinstance(error, asyncio.CancelledError)
         if task and block.cancelled:
             # Like asyncio.timeout(), convert only the cancellation that this block has requested.
             others = task.uncancel() if sys.version_info >= (3, 11) else 0
             cancelled_by_caller = cancelled_by_caller and others > 0
         with contextlib.suppress(LockLostError) if cancelled_by_caller else contextlib.nullcontext():
-            await _in_thread(block.held.release)
+            await block.held.release_async()
 
     def __call__(self, function: F) -> F:
         """Decorate a function or coroutine function, so that each call holds the lock."""
@@ -141,51 +137,27 @@ class Lock:
         @functools.wraps(function)
         def locked(*args: object, **kwargs: object) -> object:
             with self:
-                return function(*args, **kwargs)
+                return _require_eager(function(*args, **kwargs))
 
         @functools.wraps(function)
         async def locked_async(*args: object, **kwargs: object) -> object:
             async with self:
-                return await function(*args, **kwargs)
+                return _require_eager(await function(*args, **kwargs))
 
         return cast(F, locked_async if inspect.iscoroutinefunction(function) else locked)
 
-    def _request(self) -> Request:
-        return Request(self._service, self._parameters, self._wait, self._hold)
-
-    def _acquire(self, request: Request, on_lost: Callable[[LockLostError], object]) -> HeldLock:
-        try:
-            return HeldLock(request, request.run(), self._label, on_lost)
-        except BaseException:
-            request.withdraw()
-            raise
-
-    def _new_owner(self, thread_or_task: object) -> object:
-        owner = (os.getpid(), thread_or_task)
-        if owner in self._blocks:
-            raise RuntimeError(f"the lock {self._label} is not reentrant, and this thread or task already holds it")
-        return owner
-
-    def _leave(self, thread_or_task: object) -> _Block:
-        owner: object = (os.getpid(), thread_or_task)
-        if owner not in self._blocks:
-            # A forked child leaves its parent's block, and frameworks such as FastAPI leave blocks in other threads.
-            if len(self._blocks) != 1:
-                raise RuntimeError(f"this thread or task has not entered the lock {self._label}")
-            owner = next(iter(self._blocks))
-        return self._blocks.pop(owner)
+    def _request(self, owner: str) -> Request:
+        return Request(self._service(), self._terms, owner)
 
 
-def _in_thread(function: Callable[[], T]) -> asyncio.Future[T]:
-    """Run the function in a daemon thread. In the loop's executor, waiters could occupy all threads for hours."""
-    future: concurrent.futures.Future[T] = concurrent.futures.Future()
-    future.set_running_or_notify_cancel()
-
-    def run() -> None:
-        try:
-            future.set_result(function())
-        except BaseException as error:
-            future.set_exception(error)
-
-    threading.Thread(target=run, name="flomd-request", daemon=True).start()
-    return asyncio.wrap_future(future)
+def _require_eager(result: object) -> object:
+    """Refuse a result whose work would run after the release, such as a coroutine behind another decorator."""
+    work = getattr(result, "gen", None) if type(result).__module__ == "contextlib" else result
+    if inspect.iscoroutine(work):
+        work.close()
+    elif not (inspect.isgenerator(work) or inspect.isasyncgen(work)):
+        return result
+    raise TypeError(
+        f"the function returned a {type(work).__name__}, which would run without the lock; "
+        "put the lock's decorator directly above 'async def', or use a with statement inside the function"
+    )

@@ -1,18 +1,19 @@
-"""Time that includes sleep, and a pool that is safe across fork."""
+"""Time that includes sleep, backoff, and worker threads."""
 
 from __future__ import annotations
 
 import logging
 import math
-import os
+import queue
 import random
+import threading
 import time
-from collections.abc import Iterator
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
+from collections.abc import Callable, Iterator
 
 log = logging.getLogger("flomd")
+
+# The client gives up its lock this part of the TTL before the server does.
+SAFETY_MARGIN = 1 / 5
 
 
 class Deadline:
@@ -33,28 +34,40 @@ class Deadline:
         return self.remaining() <= 0
 
 
-class Pool(Generic[T]):
-    """Idle objects for reuse. Thread-safe. A forked child never gets those of its parent."""
+class Lane:
+    """Runs functions in order on a daemon thread, which exits when it is idle. They must not raise."""
+
+    _IDLE_TIME = 1.0
 
     def __init__(self) -> None:
-        self._idle: dict[int, list[T]] = {}
+        self._work: queue.SimpleQueue[Callable[[], None]] = queue.SimpleQueue()
+        self._mutex = threading.Lock()
+        self._running = False
 
-    def put(self, item: T) -> None:
-        self._idle.setdefault(os.getpid(), []).append(item)
+    def submit(self, function: Callable[[], None]) -> None:
+        with self._mutex:
+            if not self._running:
+                threading.Thread(target=self._run, name="flomd-request", daemon=True).start()
+                self._running = True
+            self._work.put(function)
 
-    def take(self) -> T | None:
-        try:
-            return self._idle[os.getpid()].pop()
-        except LookupError:
-            return None
+    def _run(self) -> None:
+        while True:
+            try:
+                self._work.get(timeout=self._IDLE_TIME)()
+            except queue.Empty:
+                with self._mutex:
+                    if self._work.empty():
+                        self._running = False
+                        return
 
 
-def pauses() -> Iterator[float]:
-    """Yield the pauses between attempts: exponential backoff with jitter, up to one second."""
+def pauses(longest: float = 1.0) -> Iterator[float]:
+    """Yield the pauses between attempts: exponential backoff with jitter."""
     pause = 0.05
     while True:
         yield random.uniform(pause / 2, pause)
-        pause = min(2 * pause, 1.0)
+        pause = min(2 * pause, longest)
 
 
 def duration(seconds: float | None) -> str | None:

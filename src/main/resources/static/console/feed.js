@@ -43,6 +43,7 @@ const KINDS = {
  */
 const ENDS = {
   disconnected: ['lost', 'bad', 'connection lost'],
+  crashed: ['lost', 'bad', 'process crashed'],
   'node-lost': ['lost', 'bad', 'node lost'],
   unused: ['did not use', '', 'not all locks were granted'],
 };

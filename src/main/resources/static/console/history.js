@@ -22,6 +22,7 @@ const ENDS = {
   unused: ['Released unused', false],
   revoked: ['Revoked', true],
   expired: ['Hold time exceeded', true],
+  crashed: ['Process crashed', true],
   'not-renewed': ['Lease expired', true],
   disconnected: ['Connection lost', true],
   'node-lost': ['Node lost', true],

@@ -62,6 +62,8 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
                 // election.
                 .tryTimeout(TRY_TIMEOUT)
                 .heartbeat(Duration.ofMillis(settings.heartbeatMillis))
+                // The command can outlive this process.
+                .crashDetection(false)
                 .lease(settings.leaseMillis == 0 ? null : Duration.ofMillis(settings.leaseMillis))
                 .tls(settings.tls())
                 .program(program)

@@ -40,7 +40,8 @@ public record ClientSettings(
         @Nullable Duration lease,
         @Nullable String process,
         @Nullable String task,
-        Duration tryTimeout) {
+        Duration tryTimeout,
+        boolean crashDetection) {
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration HEARTBEAT = Duration.ofSeconds(20);
@@ -74,6 +75,52 @@ public record ClientSettings(
         if (maxLocksPerConnection < 1) {
             throw new IllegalArgumentException("maxLocksPerConnection " + maxLocksPerConnection + " is less than 1");
         }
+    }
+
+    /** Creates settings with {@linkplain Builder#crashDetection crash detection}. Prefer {@link #builder}. */
+    public ClientSettings(
+            ServerAddress server,
+            @Nullable String networkInterface,
+            DiscoverySettings discovery,
+            Keepalive keepalive,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration closeTimeout,
+            int maxIdleConnections,
+            int maxLocksPerConnection,
+            @Nullable String peerId,
+            boolean tokenWanted,
+            @Nullable ClientTls tls,
+            @Nullable Supplier<@Nullable String> traceparent,
+            Duration nodeTimeout,
+            Duration reconnectTimeout,
+            Duration heartbeat,
+            @Nullable Duration lease,
+            @Nullable String process,
+            @Nullable String task,
+            Duration tryTimeout) {
+        this(
+                server,
+                networkInterface,
+                discovery,
+                keepalive,
+                connectTimeout,
+                answerTimeout,
+                closeTimeout,
+                maxIdleConnections,
+                maxLocksPerConnection,
+                peerId,
+                tokenWanted,
+                tls,
+                traceparent,
+                nodeTimeout,
+                reconnectTimeout,
+                heartbeat,
+                lease,
+                process,
+                task,
+                tryTimeout,
+                true);
     }
 
     /** Creates settings with the default {@linkplain Builder#tryTimeout try timeout}. Prefer {@link #builder}. */
@@ -224,6 +271,7 @@ public record ClientSettings(
         private Duration answerTimeout = Duration.ofSeconds(30);
         private Duration closeTimeout = Duration.ofSeconds(1);
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
+        private boolean crashDetection = true;
         private int maxLocksPerConnection = MAX_LOCKS_PER_CONNECTION;
         private @Nullable String peerId = MachineId.read();
         private boolean tokenWanted = true;
@@ -370,6 +418,16 @@ public record ClientSettings(
         }
 
         /**
+         * Sets whether the server ends the {@linkplain #lease lease} about a second after this process has ended, which
+         * is the default. Turn this off if child processes continue the work, or if a proxy preserves the client's
+         * address and port.
+         */
+        public Builder crashDetection(boolean enabled) {
+            crashDetection = enabled;
+            return this;
+        }
+
+        /**
          * Sets the machine id that is sent with each request, or null to send none. The default is the id of this host.
          */
         public Builder peerId(@Nullable String id) {
@@ -455,7 +513,8 @@ public record ClientSettings(
                     lease,
                     program == null ? null : ClientProcess.running(program),
                     task,
-                    tryTimeout);
+                    tryTimeout,
+                    crashDetection);
         }
     }
 }

@@ -38,6 +38,9 @@ final class LeaseRenewer {
 
     private long pauseNanos = Times.nanos(RetryPolicy.FIRST_PAUSE);
     private final long nodeNanos;
+
+    /** The number of connections that the lease has used. */
+    private long connections;
     /** Whether a server has confirmed the final message, which revokes the lease or detaches it from the client. */
     private volatile boolean finished;
 
@@ -181,6 +184,7 @@ final class LeaseRenewer {
 
     /** Revokes abandoned leases, and opens or renews the current one. Throws if the server refuses. */
     private void begin(Connection connection) {
+        connections++;
         connection.onLeaseAnswer(answer -> lease.onAnswer(connection, answer));
         connection.onEnd(end -> changes.announce());
         for (String old : manager.abandoned()) {
@@ -198,7 +202,8 @@ final class LeaseRenewer {
     private void renew(Connection connection) {
         Long openTtlMillis = lease.isOpen() ? null : (Long) Times.millis(manager.ttl);
         long sentNanos = System.nanoTime();
-        LeaseReplyAttributes attributes = rpc.ask(connection, lease.secret, openTtlMillis, limit(connection));
+        LeaseReplyAttributes attributes =
+                rpc.renew(connection, connections, lease.secret, openTtlMillis, limit(connection));
         switch (attributes.state()) {
             case "opened", "renewed" -> lease.onConfirmed(sentNanos, attributes.leftMillis());
             case "no-lease", "lease-over" ->
@@ -314,6 +319,7 @@ final class LeaseRenewer {
         try {
             // In a cluster use only half of the timeout, so that there is time to try another node.
             rpc.ask(connection, lease.secret, newTtl, settings.closeTimeout().dividedBy(hasOthers ? 2 : 1));
+            connection.detach();
             finished = true;
         } catch (FlomException unconfirmed) {
             if (!manager.isClosing()) {

@@ -35,6 +35,21 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
         return ask(connection, LeaseRequestAttributes.ofLease(secret, ttlMillis), limit);
     }
 
+    /** Opens or renews a lease, and attaches it to the connection if crash detection is on. */
+    LeaseReplyAttributes renew(
+            Connection connection, long attachment, String secret, @Nullable Long ttlMillis, Duration limit) {
+        String address = settings.crashDetection() ? connection.attach() : null;
+        if (address != null) {
+            LeaseRequestAttributes attached =
+                    LeaseRequestAttributes.ofAttached(secret, ttlMillis, attachment + "@" + address);
+            // The original server exits on a long message.
+            if (connection.isFlomd() || Acquisition.fits(message(settings, attached, settings.process()))) {
+                return ask(connection, attached, limit);
+            }
+        }
+        return ask(connection, secret, ttlMillis, limit);
+    }
+
     private LeaseReplyAttributes ask(Connection connection, LeaseRequestAttributes asked, Duration limit) {
         LockAnswer answer = ask(connection, message(settings, asked, settings.process()), limit);
         LeaseReplyAttributes attributes = answer.lease();

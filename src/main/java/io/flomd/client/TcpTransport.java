@@ -152,4 +152,14 @@ record TcpTransport(
     public void close() {
         Transport.closeQuietly(socket);
     }
+
+    @Override
+    public void abort() {
+        try {
+            socket.setSoLinger(true, 0);
+        } catch (IOException alreadyClosed) {
+            // There is nothing left to reset.
+        }
+        close();
+    }
 }

@@ -59,7 +59,9 @@ final class TlsHandshake {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(identity.keyManagers().getKeyManagers(), new TrustManager[] {trust}, null);
             SSLSocket socket = (SSLSocket) context.getSocketFactory()
-                    .createSocket(tcp.socket(), host, tcp.socket().getPort(), true);
+
+                    // A TLS error must not close the socket, because an orderly close would look like a crash.
+                    .createSocket(tcp.socket(), host, tcp.socket().getPort(), false);
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setProtocols(TlsIdentity.PROTOCOLS.toArray(new String[0]));
             if (settings.checkHostName()) {

@@ -19,6 +19,11 @@ interface Transport {
     /** Closes both directions; a reading thread gets the end of the stream or an exception. */
     void close();
 
+    /** Closes the connection with a reset, where the transport has one. */
+    default void abort() {
+        close();
+    }
+
     String server();
 
     /** Returns the address and port of this end of a TCP connection; null for other transports. */

@@ -51,7 +51,7 @@ record EffectiveLimits(
     // Upper bounds for the automatic limits. They exist to limit latency, not memory: closing a session with more
     // locks, or a queue with more waiters, would block all other clients for too long.
     private static final int MAX_WAITERS = 200_000;
-    private static final int MAX_LOCKS = 10_000;
+    private static final int MAX_LOCKS = 20_000;
     private static final int MAX_TIMESTAMP_ELEMENTS = 100_000;
     private static final int MAX_LEASES = 100_000;
     private static final int MAX_CONNECTIONS = 10_000;
@@ -113,8 +113,7 @@ record EffectiveLimits(
             case TABLE_BYTES -> tableBytes;
             case RESOURCES -> Math.min(limit.max(), tableBytes / MemoryEstimate.ofLockedResource(SHORT_NAME));
             case WAITERS_PER_RESOURCE -> Math.min(MAX_WAITERS, tableBytes / 2 / MemoryEstimate.ofWaiter(SHORT_NAME));
-            case LOCKS_PER_SESSION ->
-                Math.min(MAX_LOCKS, tableBytes / 10 / MemoryEstimate.ofLockedResource(SHORT_NAME));
+            case LOCKS_PER_SESSION -> Math.min(MAX_LOCKS, tableBytes / 4 / MemoryEstimate.ofLockedResource(SHORT_NAME));
             case TIMESTAMP_ELEMENTS ->
                 Math.min(MAX_TIMESTAMP_ELEMENTS, tableBytes / 10 / MemoryEstimate.ofRemembered(SHORT_ELEMENT));
             case LEASES -> Math.min(MAX_LEASES, tableBytes / 2 / MemoryEstimate.ofLease());

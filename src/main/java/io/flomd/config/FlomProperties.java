@@ -171,6 +171,7 @@ public final class FlomProperties {
      * @param maxHold Longest wait time, hold time or keep time that a request can specify.
      * @param maxPolls Maximum number of concurrent long polls and event streams for leases. Further requests get status
      *     503.
+     * @param crashDelay Time for which the locks of a crashed client stay held, so that its last writes can arrive.
      */
     @ConfigurationProperties("flom.lease")
     public record Lease(
@@ -184,9 +185,12 @@ public final class FlomProperties {
             Duration maxHold,
 
             @DefaultValue("1000") @Range(min = 1, max = 1_000_000)
-            int maxPolls) {
+            int maxPolls,
+
+            @DefaultValue("1s") @DurationMin(millis = 0) @DurationMax(days = 365)
+            Duration crashDelay) {
         LeaseBounds bounds() {
-            return new LeaseBounds(minTtl, maxTtl, maxHold);
+            return new LeaseBounds(minTtl, maxTtl, maxHold, crashDelay);
         }
     }
 

@@ -12,6 +12,8 @@ public enum HoldEnd {
     EXPIRED,
     /** The holder's lease expired. */
     NOT_RENEWED,
+    /** The process that held the lease ended without a release. */
+    CRASHED,
     /** The holder's connection ended before the lock was released. */
     DISCONNECTED,
     /** The holder's node failed or was stopped. */

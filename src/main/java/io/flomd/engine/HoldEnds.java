@@ -69,6 +69,7 @@ public final class HoldEnds {
             case REVOKED -> HoldEnd.REVOKED;
             case NODE_LOST -> HoldEnd.NODE_LOST;
             case EXPIRED -> HoldEnd.NOT_RENEWED;
+            case CRASHED -> HoldEnd.CRASHED;
             case KEPT_LONG_ENOUGH, RETIRED -> HoldEnd.RELEASED;
         };
     }

@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param minTtl minimum time that a lease lives without a heartbeat
  * @param maxTtl maximum time that a lease lives without a heartbeat
  * @param maxHold maximum time for waiting, holding or keeping a lock
+ * @param crashDelay time for which the locks of a crashed client stay held, so that its last writes can arrive
  */
-public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold) {
+public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold, Duration crashDelay) {
+    public LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold) {
+        this(minTtl, maxTtl, maxHold, Duration.ofSeconds(1));
+    }
+
     /**
      * Checks a minimum hold time. Returns null if it is allowed, and otherwise a description of the allowed values for
      * use in an error message.

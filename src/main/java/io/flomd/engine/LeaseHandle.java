@@ -32,6 +32,12 @@ public interface LeaseHandle extends AutoCloseable {
 
     void end();
 
+    /** See {@link io.flomd.table.LeaseCommand.Attach}. */
+    void attach(long attachment);
+
+    /** See {@link io.flomd.table.LeaseCommand.Abandon}. */
+    void abandon(long attachment, Duration delay);
+
     Validity validity();
 
     /** Closes this handle. The lease itself stays open. */

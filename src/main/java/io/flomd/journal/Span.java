@@ -55,6 +55,8 @@ public record Span(
         /** The lock reached its maximum hold time. */
         EXPIRED,
         NOT_RENEWED,
+        /** The process that held the lease ended without a release. */
+        CRASHED,
         DISCONNECTED,
         NODE_LOST
     }

@@ -211,6 +211,7 @@ final class SpanRecorder {
                 case REVOKED -> End.REVOKED;
                 case EXPIRED -> End.EXPIRED;
                 case NOT_RENEWED -> End.NOT_RENEWED;
+                case CRASHED -> End.CRASHED;
                 case DISCONNECTED -> End.DISCONNECTED;
                 case NODE_LOST -> End.NODE_LOST;
             };

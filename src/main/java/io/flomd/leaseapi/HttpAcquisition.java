@@ -71,7 +71,8 @@ final class HttpAcquisition {
         this.number = request.get(LeaseParameters.NUMBER);
         this.resources = LeaseResources.of(request);
         LockRequestReader reader = new LockRequestReader(parameters, request);
-        this.wanted = reader.acquireRequest(resources.names(), takeOver != null, reason);
+        this.wanted = reader.acquireRequest(resources.names(), takeOver != null, reason)
+                .ofTask(takeOver == null ? request.find(LeaseParameters.OWNER).orElse(null) : null);
         this.call = LeaseCall.of(engine, clock, request);
         this.terms = reader.terms(call.key(), number);
     }
@@ -84,7 +85,7 @@ final class HttpAcquisition {
 
         ObjLongConsumer<AcquireRequest> beforeSubmit = traceAndAudit();
         Duration maxPoll = request.find(LeaseParameters.POLL).orElse(DEFAULT_POLL);
-        Duration poll = times.waitMicros() > 0 ? maxPoll : Duration.ZERO;
+        Duration poll = wanted.mayWait() ? maxPoll : Duration.ZERO;
         Mono<List<LeaseReply>> submitted = isSequential
                 ? call.severalLocks(number).acquire(wanted.locks(), times, poll, beforeSubmit)
                 : submit(times, poll, beforeSubmit).map(List::of);

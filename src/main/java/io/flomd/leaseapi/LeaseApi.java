@@ -31,7 +31,7 @@ public final class LeaseApi {
         LeaseParameters parameters = new LeaseParameters(settings.bounds());
         List<ApiRoute> routes = new ArrayList<>(new LeaseHandlers(engine, clock, parameters).routes());
         routes.addAll(new LeaseLockHandlers(engine, clock, settings, parameters, polls, audit).routes());
-        routes.add(new LeaseEvents(engine, polls).route());
+        routes.add(new LeaseEvents(engine, settings.bounds(), polls).route());
         return routes;
     }
 }

@@ -49,6 +49,10 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
     }
 
     AccessSubject subject() {
+        return subjectOf(request);
+    }
+
+    static AccessSubject subjectOf(ApiRequest request) {
         Caller caller = request.caller();
         return new AccessSubject(
                 NetUtil.createInetAddressFromIpAddressString(caller.address()),

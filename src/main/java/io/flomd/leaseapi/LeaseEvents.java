@@ -1,10 +1,13 @@
 package io.flomd.leaseapi;
 
+import io.flomd.engine.LeaseAttachment;
+import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.ResourceName;
+import io.flomd.socket.ProcessEndWatch;
 import io.flomd.table.LeaseKey;
 import io.flomd.table.LeaseStatus;
 import io.flomd.table.LockEffect;
@@ -15,6 +18,7 @@ import io.flomd.web.ConcurrencyLimit;
 import io.flomd.web.ProblemType;
 import io.flomd.web.ServerSentEvents;
 import io.flomd.web.credential.Role;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.Future;
@@ -26,10 +30,11 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Streams the events of one lease, and renews the lease while the stream is open. Renewals run on the connection's
- * event loop rather than on the API's worker thread, where a long table scan could delay them until the lease expires.
+ * Streams the events of one lease, and by default renews the lease while the stream is open. Renewals run on the
+ * connection's event loop rather than on the API's worker thread, where a long table scan could delay them until the
+ * lease expires.
  */
-record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
+record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls) {
     private static final int RENEWALS_PER_TTL = 3;
     /** Maximum time between two messages of a stream, because proxies close idle connections. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
@@ -45,6 +50,7 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
                         "Stream the lease's events; the lease is renewed while the stream is read")
                 .role(Role.CLIENT)
                 .header(LeaseParameters.SECRET)
+                .takes(LeaseParameters.RENEW, LeaseParameters.ATTACH)
                 .problems(
                         ProblemType.NO_SUCH_LEASE,
                         ProblemType.LEASE_OVER,
@@ -54,20 +60,35 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
                 .streams(LeaseModel.LeaseEvent.class, request -> {
                     LeaseKey key = LeaseSecret.keyOf(request.get(LeaseParameters.SECRET));
                     EventLoop loop = request.channel().eventLoop();
+                    boolean renews = request.find(LeaseParameters.RENEW).orElse(true);
+                    LeaseAttachment attachment =
+                            request.find(LeaseParameters.ATTACH).orElse(null);
                     return polls.limit(LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
                             .subscribeOn(Schedulers.fromExecutor(loop))
-                            .flatMapMany(reply -> events(key, loop, reply)));
+                            .flatMapMany(reply ->
+                                    attached(events(key, loop, reply, renews), key, attachment, request.channel())));
                 });
+    }
+
+    /** Watches the client's process until the server ends the stream. */
+    private Flux<String> attached(
+            Flux<String> events, LeaseKey key, @Nullable LeaseAttachment attachment, Channel channel) {
+        if (attachment == null || !attachment.begin(engine, key)) {
+            return events;
+        }
+        ProcessEndWatch.begin(channel, attachment.clientAddress(), () -> attachment.onProcessGone(engine, key, bounds));
+        return events.doOnTerminate(() -> ProcessEndWatch.end(channel));
     }
 
     /**
      * Returns the lease's future events. The first heartbeat is sent only after the subscription is in place, so a
      * client that has seen it misses no event.
      */
-    private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now) {
+    private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now, boolean renews) {
         LeaseResponses.requireOpen(now);
         long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_PER_TTL, MAX_SILENCE.toMillis()));
-        return Flux.<SessionEffect>create(sink -> open(key, loop, sink, renewalMillis))
+        return Flux.<SessionEffect>create(sink -> open(key, loop, sink, renewalMillis, renews ? null : now))
+                .filter(effect -> renews || isNews(effect))
                 .onBackpressureBuffer(MAX_UNREAD)
                 .publishOn(Schedulers.fromExecutor(loop))
                 .takeWhile(effect -> !isUnknown(effect))
@@ -83,13 +104,33 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
         return effect instanceof LeaseReply reply && reply.status() == LeaseStatus.UNKNOWN;
     }
 
-    private void open(LeaseKey key, EventLoop loop, FluxSink<SessionEffect> sink, long renewalMillis) {
+    /** Whether the client cannot learn of the effect from the response to its own request. */
+    private static boolean isNews(SessionEffect effect) {
+        return !(effect instanceof LockEffect.Granted granted && granted.immediate())
+                && !(effect instanceof LockEffect.AllGranted all && all.immediate())
+                && !(effect instanceof LockEffect.Refused refused && refused.immediate())
+                && !(effect instanceof LockEffect.Kept
+                        || effect instanceof LockEffect.Enqueued
+                        || effect instanceof LockEffect.WaitEnded);
+    }
+
+    /** @param heartbeat the reply to repeat instead of renewing the lease, or null */
+    private void open(
+            LeaseKey key,
+            EventLoop loop,
+            FluxSink<SessionEffect> sink,
+            long renewalMillis,
+            @Nullable LeaseReply heartbeat) {
         LeaseHandle handle = engine.leaseHandle(key, sink::next);
         if (handle == null) {
             sink.error(LeaseResponses.notReady());
             return;
         }
-        Future<?> renewals = loop.scheduleWithFixedDelay(handle::renew, 0, renewalMillis, TimeUnit.MILLISECONDS);
+        Future<?> renewals = loop.scheduleWithFixedDelay(
+                heartbeat == null ? handle::renew : () -> sink.next(heartbeat),
+                0,
+                renewalMillis,
+                TimeUnit.MILLISECONDS);
         sink.onDispose(() -> {
             renewals.cancel(false);
             handle.close();
@@ -107,13 +148,13 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
                     .map(lock -> granted(all.request(), lock.name(), lock.token(), lock.element()))
                     .collect(Collectors.joining());
         } else if (effect instanceof LockEffect.Lost lost) {
-            return event("lost", lost.request(), lost.resource().text(), lost.reason());
+            return lost(lost.request(), lost.resource(), lost.reason(), lost.loss());
         } else if (effect instanceof LockEffect.Refused refused) {
             return event("refused", refused.request(), refused.resource().text(), MeterNames.of(refused.refusal()));
         } else if (effect instanceof LockEffect.Expired expired) {
-            return event("lost", expired.request(), expired.resource().text(), "expired");
+            return lost(expired.request(), expired.resource(), "expired", LeaseStatus.EXPIRED);
         } else if (effect instanceof LockEffect.Revoked revoked) {
-            return event("lost", revoked.request(), revoked.resource().text(), revoked.reason());
+            return lost(revoked.request(), revoked.resource(), revoked.reason(), LeaseStatus.REVOKED);
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             return event("ended", null, null, ended.reason() == null ? MeterNames.of(ended.end()) : ended.reason());
         }
@@ -125,12 +166,21 @@ record LeaseEvents(LockEngine engine, ConcurrencyLimit polls) {
                 "granted",
                 null,
                 new LeaseModel.LeaseEvent(
-                        SeveralLocks.clientNumber(number), name.text(), Long.toString(token), element, null));
+                        SeveralLocks.clientNumber(number), name.text(), Long.toString(token), element, null, null));
     }
 
     private static String event(
             String kind, @Nullable Long number, @Nullable String resource, @Nullable String reason) {
         Long ofClient = number == null ? null : SeveralLocks.clientNumber(number);
-        return ServerSentEvents.format(kind, null, new LeaseModel.LeaseEvent(ofClient, resource, null, null, reason));
+        return ServerSentEvents.format(
+                kind, null, new LeaseModel.LeaseEvent(ofClient, resource, null, null, reason, null));
+    }
+
+    private static String lost(long number, ResourceName name, String reason, LeaseStatus loss) {
+        return ServerSentEvents.format(
+                "lost",
+                null,
+                new LeaseModel.LeaseEvent(
+                        SeveralLocks.clientNumber(number), name.text(), null, null, reason, MeterNames.of(loss)));
     }
 }

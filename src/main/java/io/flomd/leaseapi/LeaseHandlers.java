@@ -40,7 +40,12 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                         .answersOnEventLoop(request -> {
                             LeaseCall call = LeaseCall.of(engine, clock, request);
                             return call.ask(LeaseHandle::renew)
-                                    .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, null, lost)));
+                                    .flatMap(reply -> call.lost()
+                                            .map(lost -> LeaseResponses.lease(
+                                                    reply,
+                                                    null,
+                                                    lost,
+                                                    engine.query(table -> table.lease(call.key())))));
                         }),
                 ofLease(ApiRoute.get(LEASE, "getLease", "Locks and waiting requests of the lease"))
                         .answer(HttpStatus.OK, "Locks and waiting requests", LeaseModel.LeaseContent.class)
@@ -71,7 +76,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         call.checkNotDraining(0);
         Duration ttl = request.find(parameters.ttl).orElse(null);
         return call.open(ttl == null ? DEFAULT_TTL : ttl, ttl != null)
-                .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, made, lost)));
+                .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, made, lost, null)));
     }
 
     private Mono<ApiRoute.Reply> content(ApiRequest request) {

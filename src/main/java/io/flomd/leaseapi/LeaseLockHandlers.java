@@ -2,11 +2,17 @@ package io.flomd.leaseapi;
 
 import static io.flomd.leaseapi.LeaseHandlers.ofLease;
 
+import io.flomd.admission.Verdict;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.leaseapi.TakeOverAudit.TakeOver;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.table.AcquireOptions;
+import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseStatus;
 import io.flomd.web.ApiParameter;
+import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
 import io.flomd.web.ApiRoute;
 import io.flomd.web.ConcurrencyLimit;
@@ -36,7 +42,7 @@ record LeaseLockHandlers(
                                         "acquireLeaseLock",
                                         "Acquire a lock, or return it if the lease already holds it"),
                                 LeaseParameters.REASON)
-                        .body(LeaseParameters.UNDER, LeaseParameters.KIND)
+                        .body(LeaseParameters.UNDER, LeaseParameters.KIND, LeaseParameters.OWNER)
                         .answersOnEventLoop(request -> acquire(
                                 request,
                                 null,
@@ -54,7 +60,21 @@ record LeaseLockHandlers(
                         .takes(LeaseParameters.NUMBER)
                         .body()
                         .answer(HttpStatus.OK, "The lease no longer holds the lock", LeaseModel.ReturnedLock.class)
-                        .answersOnEventLoop(this::release));
+                        .answersOnEventLoop(this::release),
+                ApiRoute.post(
+                                "/lease/holder",
+                                "findHolder",
+                                "Name a client that would block a request, without taking the lock")
+                        .role(Role.CLIENT)
+                        .body(
+                                LeaseParameters.RESOURCE,
+                                LeaseParameters.KIND,
+                                LeaseParameters.MODE,
+                                LeaseParameters.QUANTITY,
+                                LeaseParameters.ELEMENT)
+                        .problems(ProblemType.DENIED)
+                        .answer(HttpStatus.OK, "Whether a holder blocks the request", LeaseModel.LockState.class)
+                        .answersOnEventLoop(this::holder));
     }
 
     private ApiRoute acquiring(ApiRoute route, ApiParameter<String> reason) {
@@ -92,6 +112,32 @@ record LeaseLockHandlers(
                                 .filter(part -> part.status() != LeaseStatus.RELEASED)
                                 .findFirst()
                                 .orElse(reply))));
+    }
+
+    private Mono<ApiRoute.Reply> holder(ApiRequest request) {
+        ApiProblem.Blocker holder = null;
+        AcquireOptions options = new AcquireOptions(
+                0, null, request.find(LeaseParameters.ELEMENT).orElse(null), null, false);
+        List<ResourceName> names = LeaseResources.of(request).names();
+        LockRequestReader.checkElement(options.element(), names);
+        for (ResourceName name : names) {
+            AcquireRequest lock = new AcquireRequest(
+                            name,
+                            request.find(LeaseParameters.MODE).orElse(LockMode.EX),
+                            request.find(LeaseParameters.QUANTITY).orElse(1L).intValue(),
+                            false,
+                            true,
+                            0)
+                    .with(options);
+            if (!settings.access().allowsLock(LeaseCall.subjectOf(request), lock)) {
+                throw LeaseResponses.notAdmitted(new Verdict.Denied(lock));
+            }
+            if (holder == null) {
+                holder = LeaseResponses.blocker(engine.query(table -> table.obstacle(lock, session -> false)));
+            }
+        }
+        return Mono.just(
+                new ApiRoute.Reply(HttpStatus.OK, new LeaseModel.LockState(holder == null ? "free" : "held", holder)));
     }
 
     private Mono<ApiRoute.Reply> takeOver(ApiRequest request) {

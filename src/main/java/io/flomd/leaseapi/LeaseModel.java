@@ -17,12 +17,16 @@ final class LeaseModel {
      * @param ttlMillis time after which the lease expires if it is not renewed
      * @param secret secret for later requests, if the server has chosen it
      * @param lost locks that the lease has lost recently
+     * @param held numbers of all granted requests, in the response to a renewal
+     * @param waiting numbers of all waiting requests, in the response to a renewal
      */
     record Lease(
             String session,
             long ttlMillis,
             @Nullable String secret,
-            @Nullable List<LostLock> lost) {}
+            @Nullable List<LostLock> lost,
+            @Nullable List<Long> held,
+            @Nullable List<Long> waiting) {}
 
     /**
      * A lock that the lease has lost.
@@ -80,11 +84,13 @@ final class LeaseModel {
      *
      * @param state {@code free}, or {@code kept} if other clients can get the lock only after its keep time
      * @param lost present if the client had already lost the lock; one of expired, revoked or parent-ended
+     * @param forgotten true if the request had ended so long ago that the server no longer knows how
      */
     record ReturnedLock(
             String state,
             @Nullable Long freeInMillis,
-            @Nullable String lost) {}
+            @Nullable String lost,
+            @Nullable Boolean forgotten) {}
 
     /**
      * One entry in the list of a lease's requests. Its state is held or waiting. A lost request has the state revoked
@@ -113,13 +119,18 @@ final class LeaseModel {
      * @param resource name of the lock. If the request is for several locks, the client must repeat the request to
      *     learn whether it has all of them
      * @param reason reason for a refusal or for the loss of a lock or lease
+     * @param loss how a lock was lost: revoked, expired or parent-ended
      */
     record LeaseEvent(
             @Nullable Long number,
             @Nullable String resource,
             @Nullable String token,
             @Nullable String element,
-            @Nullable String reason) {}
+            @Nullable String reason,
+            @Nullable String loss) {}
 
     record EndedLease(String session) {}
+
+    /** Whether a request would find its lock {@code free} or {@code held}. */
+    record LockState(String state, ApiProblem.@Nullable Blocker holder) {}
 }

@@ -1,9 +1,11 @@
 package io.flomd.leaseapi;
 
+import io.flomd.engine.LeaseAttachment;
 import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceKind;
+import io.flomd.resource.TaskName;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.Compound;
 import io.flomd.table.Parent;
@@ -11,6 +13,7 @@ import io.flomd.table.SessionInfo;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
@@ -103,6 +106,28 @@ final class LeaseParameters {
             Duration.ZERO,
             MAX_POLL);
 
+    static final ApiParameter<String> OWNER = ApiParameter.form(
+            "owner",
+            "Unique name of the task that needs the lock, for deadlock detection; a task OUTER waits for any task OUTER:INNER",
+            "1 to " + TaskName.MAX_LENGTH + " visible ASCII characters",
+            "^[!-~]{1," + TaskName.MAX_LENGTH + "}$",
+            TaskName::orNull);
+
+    static final ApiParameter<Boolean> RENEW = ApiParameter.choice(
+            "renew",
+            "With false, the stream does not keep the lease alive, and omits what a response has already reported",
+            List.of(true, false));
+
+    static final ApiParameter<LeaseAttachment> ATTACH = ApiParameter.form(
+            "attach",
+            "Makes an orderly close of this connection mean that the client has crashed",
+            LeaseAttachment.ALLOWED,
+            "^" + LeaseAttachment.FORM + "$",
+            LeaseAttachment::parse);
+
+    /** The value of {@link #wait} that means no limit. */
+    static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
     final ApiParameter<Duration> ttl;
     final ApiParameter<Duration> wait;
     final ApiParameter<Duration> hold;
@@ -116,7 +141,8 @@ final class LeaseParameters {
         Duration min = Duration.ofMillis(1);
         ttl = ApiParameter.time(
                 "ttl", "Time after which the lease expires if it is not renewed", bounds.minTtl(), bounds.maxTtl());
-        wait = ApiParameter.time("wait", "Maximum time in the queue, 0 by default", Duration.ZERO, bounds.maxHold());
+        wait = ApiParameter.time("wait", "Maximum time in the queue, 0 by default", Duration.ZERO, bounds.maxHold())
+                .or("forever", FOREVER);
         hold = ApiParameter.time("hold", "Maximum time for which the lock is held", min, bounds.maxHold());
         keep = ApiParameter.time(
                 "keep", "No other client gets the lock until this time has elapsed", min, bounds.maxHold());

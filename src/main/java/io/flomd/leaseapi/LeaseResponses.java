@@ -66,14 +66,31 @@ record LeaseResponses(EngineClock clock) {
      *
      * @param secret the secret that the server has generated; null if the client chose it
      * @param lost the locks that the lease has lost
+     * @param view the requests to list, or null
      * @throws ApiProblem if the lease is not open
      */
-    static ApiRoute.Reply lease(LeaseReply reply, @Nullable String secret, List<LeaseModel.LostLock> lost) {
+    static ApiRoute.Reply lease(
+            LeaseReply reply, @Nullable String secret, List<LeaseModel.LostLock> lost, @Nullable LeaseView view) {
         requireOpen(reply);
         return new ApiRoute.Reply(
                 reply.status() == LeaseStatus.OPENED ? HttpStatus.CREATED : HttpStatus.OK,
                 new LeaseModel.Lease(
-                        reply.session().toString(), reply.leftMicros() / 1_000, secret, lost.isEmpty() ? null : lost));
+                        reply.session().toString(),
+                        reply.leftMicros() / 1_000,
+                        secret,
+                        lost.isEmpty() ? null : lost,
+                        numbers(view, LeaseStatus.HELD),
+                        numbers(view, LeaseStatus.WAITING)));
+    }
+
+    private static @Nullable List<Long> numbers(@Nullable LeaseView view, LeaseStatus status) {
+        return view == null
+                ? null
+                : view.requests().stream()
+                        .filter(request -> request.status() == status)
+                        .map(request -> SeveralLocks.clientNumber(request.request()))
+                        .distinct()
+                        .toList();
     }
 
     /** @throws ApiProblem if the lease did not exist, or if its state is unknown */
@@ -142,7 +159,7 @@ record LeaseResponses(EngineClock clock) {
                 + SeveralLocks.clientNumber(own.request());
     }
 
-    private static ApiProblem.@Nullable Blocker blocker(@Nullable Obstacle obstacle) {
+    static ApiProblem.@Nullable Blocker blocker(@Nullable Obstacle obstacle) {
         if (obstacle == null || obstacle.holder() == null || obstacle.client() == null) {
             return null;
         }
@@ -216,10 +233,12 @@ record LeaseResponses(EngineClock clock) {
     /** @throws ApiProblem if the lease does not exist */
     static ApiRoute.Reply released(LeaseReply reply) {
         return switch (reply.status()) {
-            case KEPT -> ok(new LeaseModel.ReturnedLock("kept", millisOrNull(reply.leftMicros()), null));
-            case RELEASED, REFUSED, FORGOTTEN -> ok(new LeaseModel.ReturnedLock("free", null, null));
+            case KEPT -> ok(new LeaseModel.ReturnedLock("kept", millisOrNull(reply.leftMicros()), null, null));
+            case RELEASED, REFUSED, FORGOTTEN ->
+                ok(new LeaseModel.ReturnedLock(
+                        "free", null, null, reply.status() == LeaseStatus.FORGOTTEN ? true : null));
             case EXPIRED, REVOKED, PARENT_ENDED ->
-                ok(new LeaseModel.ReturnedLock("free", null, MeterNames.of(reply.status())));
+                ok(new LeaseModel.ReturnedLock("free", null, MeterNames.of(reply.status()), null));
             default -> throw problem(reply);
         };
     }

@@ -65,7 +65,7 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
                         .toMillis());
     }
 
-    private static void checkElement(@Nullable String element, List<ResourceName> names) {
+    static void checkElement(@Nullable String element, List<ResourceName> names) {
         for (ResourceName name : names) {
             if (element != null
                     && !(name.type() == ResourceType.SET
@@ -81,6 +81,9 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
     }
 
     private long millis(ApiParameter<Duration> time) {
-        return request.find(time).orElse(Duration.ZERO).toMillis();
+        return request.find(time)
+                .filter(value -> !value.equals(LeaseParameters.FOREVER))
+                .orElse(Duration.ZERO)
+                .toMillis();
     }
 }

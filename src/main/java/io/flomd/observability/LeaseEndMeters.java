@@ -45,7 +45,8 @@ public final class LeaseEndMeters implements EngineObserver {
     private boolean isLocalCommand = true;
 
     public LeaseEndMeters(Meters meters) {
-        for (SessionEnd end : List.of(SessionEnd.CLOSED, SessionEnd.EXPIRED, SessionEnd.REVOKED, SessionEnd.RETIRED)) {
+        for (SessionEnd end : List.of(
+                SessionEnd.CLOSED, SessionEnd.EXPIRED, SessionEnd.REVOKED, SessionEnd.RETIRED, SessionEnd.CRASHED)) {
             ends.put(end, meters.counter(LockMeters.LEASES_ENDED, MeterNames.of(end)));
         }
         vanished = meters.counter(LockMeters.LEASES_ENDED, VANISHED);
@@ -78,7 +79,8 @@ public final class LeaseEndMeters implements EngineObserver {
     }
 
     private void onEffect(LockCommand command, SessionId lease, LockEffect effect, HoldEnds holdEnds) {
-        if (effect instanceof LockEffect.Released && holdEnds.lossOf(effect) == HoldEnd.NOT_RENEWED) {
+        HoldEnd loss = holdEnds.lossOf(effect);
+        if (loss == HoldEnd.CRASHED || (effect instanceof LockEffect.Released && loss == HoldEnd.NOT_RENEWED)) {
             freed = freed > 0 && lease.equals(freedLease) ? freed + 1 : 1;
             freedLease = lease;
             lastFreed = effect.resource();
@@ -92,17 +94,20 @@ public final class LeaseEndMeters implements EngineObserver {
     }
 
     private void onEnd(LockEffect.SessionEnded ended, @Nullable SessionInfo client) {
-        boolean hasVanished = ended.end() == SessionEnd.EXPIRED
-                && freed > 0
-                && ended.session().equals(freedLease);
-        SafeCounter counter = hasVanished ? vanished : ends.get(ended.end());
+        boolean hadLocks = freed > 0 && ended.session().equals(freedLease);
+        // A program may exit without closing its client, so that is a crash only if it held locks.
+        SessionEnd end = ended.end() == SessionEnd.CRASHED && !hadLocks ? SessionEnd.CLOSED : ended.end();
+        boolean hasVanished = end == SessionEnd.EXPIRED && hadLocks;
+        SafeCounter counter = hasVanished ? vanished : ends.get(end);
         if (counter != null && isLocalCommand) {
             counter.increment();
         }
-        if (hasVanished && client != null && lastFreed != null) {
+        if (hadLocks && client != null && lastFreed != null) {
             ClientLog.about(LOG.atWarn(), client, ended.session())
                     .log(
-                            "{} has vanished; its lease expired and its locks were released: {}{}",
+                            hasVanished
+                                    ? "{} has vanished; its lease expired and its locks were released: {}{}"
+                                    : "{} has crashed or exited without a release; its lease was ended: {}{}",
                             ClientLog.name(client),
                             lastFreed.text(),
                             freed == 1 ? "" : " and " + (freed - 1) + " more");

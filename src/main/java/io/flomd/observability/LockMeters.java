@@ -52,7 +52,7 @@ public enum LockMeters implements MeterDocumentation {
     LEASES_ENDED(
             "flom.leases.ended",
             COUNTER,
-            "Leases that were closed by the client, revoked by an operator or retired at shutdown, or that timed out "
+            "Leases that were closed by the client, revoked by an operator or retired at shutdown, whose holder crashed, or that timed out "
                     + "while holding locks (vanished) or while holding none (expired)",
             Tag.REASON),
     RESOURCES("flom.resources", GAUGE, "Resources in the lock table", Tag.TYPE),

@@ -61,4 +61,7 @@ interface ClientLink {
     default @Nullable Duration expectHeartbeats(String clientAddress) {
         return null;
     }
+
+    /** Runs the action if the connection comes directly from this address, and ends as it does when a process dies. */
+    default void watchProcess(String clientAddress, Runnable onGone) {}
 }

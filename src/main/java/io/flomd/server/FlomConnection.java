@@ -3,6 +3,7 @@ package io.flomd.server;
 import io.flomd.observability.ClientLog;
 import io.flomd.server.ServerListener.Loss;
 import io.flomd.server.ServerListener.Violation;
+import io.flomd.socket.ProcessEndWatch;
 import io.flomd.table.SessionId;
 import io.flomd.table.SessionInfo;
 import io.netty.buffer.ByteBuf;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // the results of closing and scheduling are not needed
 final class FlomConnection extends ChannelInboundHandlerAdapter implements ClientLink {
     private static final Logger LOG = LoggerFactory.getLogger(FlomConnection.class);
-    private static final Pattern ZONE = Pattern.compile("%[^]]*");
+
     /** Buffer for copying bytes from Netty to the parser. Each event loop has one. */
     private static final FastThreadLocal<byte[]> SCRATCH = new FastThreadLocal<>() {
         @Override
@@ -217,15 +217,15 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public Duration expectHeartbeats(String clientAddress) {
         Duration timeout = server.settings.keepalive().detectionTime();
-        if (!withoutZone(clientAddress).equals(withoutZone(info.peerAddress()))) {
+        if (!ProcessEndWatch.isDirect(channel, clientAddress)) {
             channel.pipeline().addFirst(new IdleStateHandler(timeout.toMillis(), 0, 0, TimeUnit.MILLISECONDS));
         }
         return timeout;
     }
 
-    /** Removes the zone of an IPv6 address, because each host has its own name for it. */
-    private static String withoutZone(String address) {
-        return ZONE.matcher(address).replaceFirst("");
+    @Override
+    public void watchProcess(String clientAddress, Runnable onGone) {
+        ProcessEndWatch.begin(channel, clientAddress, onGone);
     }
 
     /** A client sends no heartbeats on a connection that is idle in its pool, so such a connection stays open. */

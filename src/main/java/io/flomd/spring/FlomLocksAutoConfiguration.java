@@ -52,7 +52,7 @@ public class FlomLocksAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static LockedCallbacks flomLockedCallbacks() {
-        return new LockedCallbacks();
+    static LockedCallbacks flomLockedCallbacks(LockedAdvisor advisor) {
+        return new LockedCallbacks(advisor.methods);
     }
 }

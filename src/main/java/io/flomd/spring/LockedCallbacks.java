@@ -7,10 +7,13 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Refuses {@link Locked} on the init and destroy methods that a bean definition names. */
-final class LockedCallbacks implements MergedBeanDefinitionPostProcessor {
+/** Refuses {@link Locked} on init and destroy methods. The advisor sees a bean only after its init methods have run. */
+record LockedCallbacks(LockedMethods methods) implements MergedBeanDefinitionPostProcessor {
     @Override
     public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String bean) {
+        if (methods.matches(type)) {
+            methods.check(type);
+        }
         check(type, definition.getInitMethodNames());
         check(type, definition.getDestroyMethodNames());
     }

@@ -119,8 +119,8 @@ final class StaleEntities {
             Object[] row = type.getDatabaseSnapshot(entry.getId(), session);
             isDeleted = row == null;
             if (row != null) {
-                changed = bits(type.findModified(
-                        row, Objects.requireNonNullElse(entry.getLoadedState(), values), entity, session));
+                changed = changedAttributes(
+                        entity, type, row, Objects.requireNonNullElse(entry.getLoadedState(), values));
             }
         }
         if (!isDeleted
@@ -128,6 +128,7 @@ final class StaleEntities {
                 && flatten(type.getPropertyTypes(), values).noneMatch(this::isStaleCollection)) {
             return;
         }
+
         boolean isWholeRowChanged = isDeleted || (type.isVersioned() && !changed.isEmpty());
         if ((isWholeRowChanged ? !pending.isEmpty() : pending.intersects(changed))
                 || hasPendingDependents(entity, type, Collections.newSetFromMap(new IdentityHashMap<>()))) {
@@ -143,6 +144,28 @@ final class StaleEntities {
         }
     }
 
+    private BitSet changedAttributes(Object entity, EntityPersister type, Object[] row, Object[] loaded) {
+        BitSet changed = bits(type.findModified(row, loaded, entity, session));
+        for (int i = 0; i < loaded.length; i++) {
+            Type attribute = type.getPropertyTypes()[i];
+            // Hibernate's snapshot omits embedded objects.
+            if (attribute.isComponentType() && !attribute.isAnyType() && type.getPropertyUpdateability()[i]) {
+                List<Object> stored =
+                        select("o." + type.getPropertyNames()[i] + " from " + type.getEntityName() + " o", entity);
+                changed.set(i, stored.isEmpty() || attribute.isDirty(loaded[i], stored.get(0), session));
+            }
+        }
+        return changed;
+    }
+
+    /** Reads a part of the entity {@code o} without flushing. */
+    private List<Object> select(String query, Object entity) {
+        return manager.createQuery("select " + query + " where o = :entity", Object.class)
+                .setParameter("entity", entity)
+                .setFlushMode(FlushModeType.COMMIT)
+                .getResultList();
+    }
+
     private boolean isStaleCollection(Attribute attribute) {
         if (!(attribute.value instanceof PersistentCollection<?> collection)
                 || !collection.wasInitialized()
@@ -152,13 +175,9 @@ final class StaleEntities {
         CollectionPersister role =
                 session.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole());
         String owner = role.getOwnerEntityPersister().getEntityName();
-        List<Object> stored = members(manager.createQuery(
-                        "select e from " + owner + " o join o" + role.getRole().substring(owner.length())
-                                + " e where o = :owner",
-                        Object.class)
-                .setParameter("owner", collection.getOwner())
-                .setFlushMode(FlushModeType.COMMIT)
-                .getResultList());
+        List<Object> stored = members(select(
+                "e from " + owner + " o join o" + role.getRole().substring(owner.length()) + " e",
+                collection.getOwner()));
         List<Object> loaded = members(Objects.requireNonNullElse(collection.getStoredSnapshot(), collection));
         Type element = ((CollectionType) attribute.type).getElementType(session.getFactory());
         return stored.size() != loaded.size()

@@ -60,6 +60,8 @@ public final class CommandCodec {
     private static final int OPEN_OR_SHORTEN_LEASE = 31;
     private static final int LOSE_SESSIONS = 32;
     private static final int COUNT_OUTAGE = 33;
+    private static final int ATTACH_LEASE = 34;
+    private static final int ABANDON_LEASE = 35;
 
     private CommandCodec() {}
 
@@ -147,6 +149,9 @@ public final class CommandCodec {
             case RELEASE_BY_LEASE ->
                 new LeaseCommand.Release(in.readKey(), in.readLong(), readTime(in, time), in.readBoolean());
             case END_LEASE -> new LeaseCommand.End(in.readKey(), readTime(in, time));
+            case ATTACH_LEASE -> new LeaseCommand.Attach(in.readKey(), in.readLong(), readTime(in, time));
+            case ABANDON_LEASE ->
+                new LeaseCommand.Abandon(in.readKey(), in.readLong(), readTime(in, time), in.readLong());
             case RETIRE_LEASE -> new LeaseCommand.Retire(in.readKey(), readTime(in, time));
             default -> throw in.damaged("unknown command kind " + kind);
         };
@@ -386,6 +391,23 @@ public final class CommandCodec {
             out.writeLong(command.number());
             out.writeLong(command.nowMicros());
             out.writeBoolean(command.rollback());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onAttach(LeaseCommand.Attach command) {
+            begin(ATTACH_LEASE, command.key());
+            out.writeLong(command.attachment());
+            out.writeLong(command.nowMicros());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onAbandon(LeaseCommand.Abandon command) {
+            begin(ABANDON_LEASE, command.key());
+            out.writeLong(command.attachment());
+            out.writeLong(command.nowMicros());
+            out.writeLong(command.delayMicros());
             return out;
         }
 

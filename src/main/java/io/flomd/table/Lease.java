@@ -20,6 +20,12 @@ final class Lease extends DeadlineQueue.Item {
     final @Nullable LeaseKey key;
     /** Time to live after each renewal. */
     long ttlMicros;
+
+    /** Number of the latest connection to which the client has attached the lease; 0 if there is none. */
+    long attachment;
+
+    /** Whether the client's process is taken to be gone. Any renewal disproves that. */
+    boolean isAbandoned;
     /** Waiting and held requests by number. */
     final NavigableMap<Long, Request> requests = new TreeMap<>();
 

@@ -5,7 +5,7 @@ import io.flomd.resource.ResourceName;
 /**
  * A command of a client for its lease. Clients may repeat it through any node, because the lease key and the request
  * number identify it. The table answers each command with one {@link LockEffect.LeaseReply}. All commands except
- * {@link End} and {@link Retire} renew the lease.
+ * {@link End}, {@link Abandon} and {@link Retire} renew the lease.
  */
 public sealed interface LeaseCommand extends LockCommand {
     LeaseKey key();
@@ -139,6 +139,38 @@ public sealed interface LeaseCommand extends LockCommand {
         }
     }
 
+    /**
+     * Records that the client has attached the lease to a new connection, unless a later attachment is known. From
+     * {@link LockTable#LEVEL_5} on.
+     *
+     * @param attachment chosen by the client; greater than those of its earlier connections
+     */
+    record Attach(LeaseKey key, long attachment, long nowMicros) implements LeaseCommand {
+        @Override
+        public <R> R acceptLease(Handler<R> handler) {
+            return handler.onAttach(this);
+        }
+    }
+
+    /**
+     * Reports that the process behind an attachment is gone. If that is the lease's latest attachment, its waiting
+     * requests are withdrawn, and it ends after the delay unless it is renewed. From {@link LockTable#LEVEL_5} on.
+     */
+    record Abandon(LeaseKey key, long attachment, long nowMicros, long delayMicros) implements LeaseCommand {
+        /** @throws IllegalArgumentException if the attachment is not positive, or the delay is negative */
+        public Abandon {
+            if (attachment <= 0 || delayMicros < 0) {
+                throw new IllegalArgumentException(
+                        "attachment " + attachment + " cannot end after " + delayMicros + " microseconds");
+            }
+        }
+
+        @Override
+        public <R> R acceptLease(Handler<R> handler) {
+            return handler.onAbandon(this);
+        }
+    }
+
     interface Handler<R> {
         R onOpen(Open command);
 
@@ -151,5 +183,9 @@ public sealed interface LeaseCommand extends LockCommand {
         R onEnd(End command);
 
         R onRetire(Retire command);
+
+        R onAttach(Attach command);
+
+        R onAbandon(Abandon command);
     }
 }

@@ -292,6 +292,38 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
                         lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
     }
 
+    @Override
+    public LockEffect.LeaseReply onAttach(LeaseCommand.Attach command) {
+        Lease lease = find(command.key());
+        if (lease == null) {
+            return views.noLease(command.key(), 0);
+        }
+        if (table.state.level >= LockTable.LEVEL_5) {
+            lease.attachment = Math.max(lease.attachment, command.attachment());
+        }
+        return renewed(lease, LeaseStatus.RENEWED);
+    }
+
+    @Override
+    public LockEffect.LeaseReply onAbandon(LeaseCommand.Abandon command) {
+        Lease lease = find(command.key());
+        if (lease == null) {
+            return views.noLease(command.key(), 0);
+        }
+        if (lease.attachment == command.attachment()) {
+            lease.isAbandoned = true;
+            deadlines.schedule(lease, Math.min(lease.deadlineMicros(), fromNow(command.delayMicros())));
+            // Withdraw the newest request first, so that none is granted because an older one has left its queue.
+            for (long number : List.copyOf(lease.requests.descendingKeySet())) {
+                Lease.Request request = lease.requests.get(number);
+                if (request != null && !request.isHeld()) {
+                    release(request, true);
+                }
+            }
+        }
+        return new LockEffect.LeaseReply(lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
+    }
+
     /** Expires the leases and requests that are due, up to the work limit of the command. */
     void runDeadlines(boolean mayEnd) {
         if (mayEnd) {
@@ -331,7 +363,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (due instanceof Lease lease) {
             int work = 1 + lease.session.locks();
             if (!keepsParent(lease)) {
-                end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : SessionEnd.EXPIRED, null);
+                SessionEnd ofClient = lease.isAbandoned ? SessionEnd.CRASHED : SessionEnd.EXPIRED;
+                end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : ofClient, null);
             }
             return work;
         }
@@ -486,6 +519,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     private void renew(Lease lease) {
+        lease.isAbandoned = false;
         deadlines.schedule(lease, fromNow(lease.ttlMicros));
     }
 

@@ -20,7 +20,9 @@ public enum SessionEnd {
     /** The client released a resource that it had never requested (FLoM protocol, unlock). */
     RELEASED_UNKNOWN_RESOURCE,
     /** The client released a sequence that it did not hold (FLoM protocol, unlock). */
-    RELEASED_SEQUENCE_NOT_HELD;
+    RELEASED_SEQUENCE_NOT_HELD,
+    /** The process of a lease ended without closing it. */
+    CRASHED;
 
     /** Whether the table ended the session because of a protocol violation. */
     public boolean isViolation() {

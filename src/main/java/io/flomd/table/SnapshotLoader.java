@@ -157,6 +157,7 @@ final class SnapshotLoader {
                 CompoundRequest compound = compounds.get(compounds.size() - 1);
                 readTimes(in, compound.session, compound.number);
             }
+            case TableSnapshot.LEASE_ATTACHMENT -> readLeaseAttachment(in);
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
             case TableSnapshot.END -> readEnd(in);
@@ -235,6 +236,15 @@ final class SnapshotLoader {
         Lease lease = table.leases.add(session, key, in.readLong(), in.readLong());
         table.leases.schedule(lease, in.readLong());
         lease.ended.read(in);
+    }
+
+    private void readLeaseAttachment(SnapshotReader in) {
+        Lease lease = lastSession(in, "attachment").lease;
+        if (lease == null || table.state.level < LockTable.LEVEL_5) {
+            throw in.damaged("this attachment follows no lease of table level 5");
+        }
+        lease.attachment = in.readLong();
+        lease.isAbandoned = in.readBoolean();
     }
 
     private void readLeaseRequest(SnapshotReader in) {

@@ -70,6 +70,8 @@ final class TableSnapshot implements Iterator<byte[]> {
     static final int END_REASON = 22;
 
     static final int FAMILY = 23;
+    /** The latest attachment of the preceding lease. From table level 5 on. */
+    static final int LEASE_ATTACHMENT = 24;
 
     /** Target size of a segment in bytes. A segment ends after the record that brings it to this size or beyond. */
     private static final int SEGMENT_BYTES = 64 * 1024;
@@ -260,6 +262,11 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeLong(lease.order);
         out.writeLong(lease.deadlineMicros());
         lease.ended.write(out);
+        if (lease.attachment != 0) {
+            out.writeByte(LEASE_ATTACHMENT);
+            out.writeLong(lease.attachment);
+            out.writeBoolean(lease.isAbandoned);
+        }
         for (Lease.EndReason reason : lease.endReasons) {
             out.writeByte(END_REASON);
             out.writeLong(reason.request());

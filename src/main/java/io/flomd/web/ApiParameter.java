@@ -113,6 +113,16 @@ public record ApiParameter<T>(
         return JsonNodeFactory.instance.objectNode().put("type", type);
     }
 
+    /** Returns a copy of a parameter with a pattern that also accepts this word. */
+    public ApiParameter<T> or(String word, T value) {
+        return form(
+                name,
+                description,
+                allowed + ", or " + word,
+                schema.path("pattern").asString() + "|^" + word + "$",
+                text -> text.equals(word) ? value : reader.apply(text));
+    }
+
     public ApiParameter<T> asRequired() {
         return new ApiParameter<>(name, description, allowed, true, schema, reader);
     }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepMillis minimum time for which no other client gets the lock, even after its release
  * @param isDetached whether the message concerns locks that stay with the lease after their client has exited. A
  *     shorter {@code ttlMillis} then shortens the lease, and the answer reports any lost locks
+ * @param attach the number and local address of the connection whose end shows that the client has crashed, or null
  */
 public record LeaseRequestAttributes(
         @Nullable String secret,
@@ -24,7 +25,8 @@ public record LeaseRequestAttributes(
         long limitMillis,
         long holdMillis,
         long keepMillis,
-        boolean isDetached) {
+        boolean isDetached,
+        @Nullable String attach) {
     /** Represents an invalid number, so that the server can send an error instead of closing the connection. */
     public static final long NO_NUMBER = Long.MIN_VALUE;
 
@@ -35,14 +37,18 @@ public record LeaseRequestAttributes(
             long limitMillis,
             long holdMillis,
             long keepMillis) {
-        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, false);
+        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, false, null);
     }
 
     public static LeaseRequestAttributes ofDetached(String secret, @Nullable Long ttlMillis) {
-        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, true);
+        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, true, null);
     }
 
     public static LeaseRequestAttributes ofLease(String secret, @Nullable Long ttlMillis) {
         return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0);
+    }
+
+    public static LeaseRequestAttributes ofAttached(String secret, @Nullable Long ttlMillis, String attach) {
+        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, false, attach);
     }
 }

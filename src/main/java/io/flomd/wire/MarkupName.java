@@ -60,6 +60,7 @@ enum MarkupName {
     DOWNGRADE,
     LOCKS,
     DETACHED,
+    ATTACH,
     UNKNOWN;
 
     private static final MarkupName[][] BY_LENGTH = byLength();

@@ -224,7 +224,8 @@ final class MessageBuilder {
                         exact(LIMIT),
                         exact(HOLD),
                         exact(KEEP),
-                        secret != null && exact(MarkupName.DETACHED) == 1);
+                        secret != null && exact(MarkupName.DETACHED) == 1,
+                        text(MarkupName.ATTACH));
     }
 
     private @Nullable LeaseReplyAttributes leaseReply() throws MalformedMessageException {

@@ -175,6 +175,10 @@ public final class MessageWriter {
             compound(sink, compound);
         }
         putUnlessNull(sink, MarkupName.FROM.attribute, request.from());
+        putUnlessNull(
+                sink,
+                MarkupName.ATTACH.attribute,
+                request.lease() == null ? null : request.lease().attach());
         sink.put(CLOSE);
     }
 

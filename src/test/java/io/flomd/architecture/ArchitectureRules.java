@@ -44,6 +44,7 @@ public final class ArchitectureRules {
                             "tls",
                             "access",
                             "admission",
+                            "socket",
                             "text")),
             Map.entry("discovery", Set.of("wire", "observability", "client")),
             Map.entry("cluster", Set.of("resource", "table", "engine", "text")),
@@ -51,7 +52,16 @@ public final class ArchitectureRules {
             Map.entry("web", Set.of("resource", "table", "observability", "access", "text")),
             Map.entry(
                     "leaseapi",
-                    Set.of("resource", "table", "engine", "observability", "access", "admission", "web", "text")),
+                    Set.of(
+                            "resource",
+                            "table",
+                            "engine",
+                            "observability",
+                            "access",
+                            "admission",
+                            "socket",
+                            "web",
+                            "text")),
             Map.entry(
                     "admin",
                     Set.of(
@@ -72,6 +82,7 @@ public final class ArchitectureRules {
             Map.entry("admission", Set.of("access", "engine", "resource", "table", "text")),
             Map.entry("flomconf", Set.of("resource", "text")),
             Map.entry("signal", Set.of()),
+            Map.entry("socket", Set.of()),
             Map.entry("spring", Set.of("client", "resource", "tls", "wire")),
             Map.entry("embedded", Set.of("client", "engine", "server", "spring", "table")),
             Map.entry("cli", Set.of("resource", "wire", "client", "tls", "flomconf", "signal", "http", "json", "text")),
@@ -114,6 +125,7 @@ public final class ArchitectureRules {
             Map.entry("access", Set.of("java..", "io.netty.util")),
             Map.entry("admission", Set.of("java..", "org.slf4j")),
             Map.entry("flomconf", Set.of("java..")),
+            Map.entry("socket", Set.of("java..", "io.netty..")),
             Map.entry("journal", Set.of("java..", "org.slf4j")),
             Map.entry("signal", Set.of("java..")),
             Map.entry("cli", Set.of("java..", "javax.."))));

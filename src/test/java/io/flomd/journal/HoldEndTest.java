@@ -74,6 +74,12 @@ class HoldEndTest {
             case EXPIRED -> apply(leased(request(NAME), new LockTimes(0, 10, 0)), new LockCommand.Tick(0, 10, true));
             case NOT_RENEWED ->
                 apply(leased(request(NAME), new LockTimes(0, 0, 2 * TTL)), new LockCommand.Tick(0, TTL, true));
+            case CRASHED ->
+                apply(
+                        leased(request(NAME), LockTimes.NONE),
+                        new LeaseCommand.Attach(LEASE, 1, 0),
+                        new LeaseCommand.Abandon(LEASE, 1, 0, 10),
+                        new LockCommand.Tick(0, 10, true));
             case UNUSED -> {
                 Compound both = new Compound(
                         List.of(
@@ -104,6 +110,7 @@ class HoldEndTest {
     @CsvSource({
         "RELEASED,",
         "UNUSED,",
+        "CRASHED, crashed",
         "DISCONNECTED, disconnected",
         "NODE_LOST, node-lost",
         "REVOKED, revoked",

@@ -60,6 +60,7 @@ class ShopIT {
             new Case("own-collection", CONFLICT, "500"),
             new Case("versioned", CONFLICT, "1000"),
             new Case("collection", "0 then 1", "1000new"),
+            new Case("embedded", "width=9", "1000"),
             new Case("deleted", "null", "1000"),
             new Case("large", "sold", "499"),
             new Case("lost-in-flush", "LockLostException", "500"));

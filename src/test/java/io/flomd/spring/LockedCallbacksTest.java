@@ -15,13 +15,17 @@ class LockedCallbacksTest {
     static class Annotated {
         @PostConstruct
         @Locked("/seed")
-        public void seed() {}
+        public void seed() {
+            throw new IllegalStateException("it ran without the lock");
+        }
     }
 
     static class Initializing implements InitializingBean {
         @Override
         @Locked("/seed")
-        public void afterPropertiesSet() {}
+        public void afterPropertiesSet() {
+            throw new IllegalStateException("it ran without the lock");
+        }
     }
 
     static class Runner {
@@ -34,7 +38,9 @@ class LockedCallbacksTest {
 
     static class Seeder {
         @Locked("/seed")
-        public void seed() {}
+        public void seed() {
+            throw new IllegalStateException("it ran without the lock");
+        }
     }
 
     static class Named {

@@ -94,6 +94,8 @@ class CommandCodecTest {
                         LEASE, 1, 17, new AcquireRequest(NAME, LockMode.EX, 0, false, false, 0), LockTimes.NONE),
                 new LeaseCommand.Release(LEASE, 1, 18, true),
                 new LeaseCommand.End(LEASE, 19),
+                new LeaseCommand.Attach(LEASE, 3, 20),
+                new LeaseCommand.Abandon(LEASE, 3, 20, 7),
                 new LeaseCommand.Retire(LEASE, 20));
     }
 

@@ -49,6 +49,15 @@ class LockTableModelTest {
     }
 
     @Test
+    void matchesReferenceModelWhenClientsCrash() {
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withCrashes(
+                        random.nextBoolean() ? LeaseTraces.mixed(random) : CompoundTraces.of(random), random),
+                LockTableModelTest::agreesWithReference);
+    }
+
+    @Test
     void matchesReferenceModelWhenNodesAreLost() {
         Seeds.check(TRACES_PER_TYPE, Traces::mixed, trace -> {
             LockTable table = trace.newTable();

@@ -98,6 +98,23 @@ public final class LeaseTraces {
         return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
     }
 
+    /** Returns the trace with attachments and crash reports, which may be late, repeated or premature. */
+    public static Trace withCrashes(Trace trace, Random random) {
+        List<LockCommand> steps = new ArrayList<>();
+        for (LockCommand step : trace.steps()) {
+            steps.add(step);
+            while (step instanceof LeaseCommand of && random.nextInt(3) == 0) {
+                int attachment = 1 + random.nextInt(3);
+                steps.add(
+                        random.nextBoolean()
+                                ? new LeaseCommand.Attach(of.key(), attachment, of.nowMicros())
+                                : new LeaseCommand.Abandon(
+                                        of.key(), attachment, of.nowMicros(), random.nextInt(3) * SECOND));
+            }
+        }
+        return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
+    }
+
     /** Returns the given trace with lease commands mixed in. */
     static Trace among(Trace trace, Random random) {
         LeaseTraces traces = new LeaseTraces(random, trace);

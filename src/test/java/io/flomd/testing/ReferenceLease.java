@@ -27,6 +27,8 @@ final class ReferenceLease {
     final long order;
     long ttlMicros;
     long endsMicros;
+    long attachment;
+    boolean isAbandoned;
     final List<Request> requests = new ArrayList<>();
     /** The finished requests, in the order in which they finished. */
     private final List<Request> ended = new ArrayList<>();
@@ -132,6 +134,7 @@ final class ReferenceLease {
     }
 
     void renew(long monotonicMicros) {
+        isAbandoned = false;
         endsMicros = Math.max(endsMicros, monotonicMicros + ttlMicros);
     }
 

@@ -84,6 +84,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         ReferenceLease known = lease(command.key());
         if (known != null) {
             known.ttlMicros = command.shortens() ? command.ttlMicros() : Math.max(known.ttlMicros, command.ttlMicros());
+            known.isAbandoned = false;
             known.endsMicros = monotonicMicros + known.ttlMicros;
             answer(command.key(), 0, LeaseStatus.RENEWED, null, known.ttlMicros);
         } else if (hasEnded(command.key())) {
@@ -259,6 +260,37 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return null;
     }
 
+    @Override
+    public @Nullable Void onAttach(LeaseCommand.Attach command) {
+        ReferenceLease lease = lease(command.key());
+        if (lease != null && command.attachment() > lease.attachment) {
+            lease.attachment = command.attachment();
+        }
+        return onRenew(new LeaseCommand.Renew(command.key(), command.nowMicros()));
+    }
+
+    @Override
+    public @Nullable Void onAbandon(LeaseCommand.Abandon command) {
+        ReferenceLease lease = lease(command.key());
+        if (lease == null) {
+            answerNoLease(command.key(), 0);
+            return null;
+        }
+        if (command.attachment() == lease.attachment) {
+            lease.isAbandoned = true;
+            lease.endsMicros = Math.min(lease.endsMicros, monotonicMicros + command.delayMicros());
+            for (Request request : lease.requests.stream()
+                    .sorted(Comparator.comparingLong(one -> -one.number))
+                    .toList()) {
+                if (request.status == LeaseStatus.WAITING) {
+                    giveBack(lease, request, true);
+                }
+            }
+        }
+        answer(lease.key, 0, LeaseStatus.RENEWED, null, Math.max(0, lease.endsMicros - monotonicMicros));
+        return null;
+    }
+
     void countOutage(long micros) {
         kept.replaceAll(one -> one.freeMicros == Long.MAX_VALUE
                 ? one
@@ -283,7 +315,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
             }
             if (next.what instanceof ReferenceLease lease) {
                 work += 1 + state.locksOf(lease.session.id);
-                end(lease, SessionEnd.EXPIRED, null);
+                end(lease, lease.isAbandoned ? SessionEnd.CRASHED : SessionEnd.EXPIRED, null);
             } else if (next.what instanceof Kept over) {
                 work++;
                 kept.set(kept.indexOf(over), new Kept(over.keeper, Long.MAX_VALUE, over.order));

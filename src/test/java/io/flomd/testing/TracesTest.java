@@ -64,8 +64,8 @@ class TracesTest {
                         Refusal.SET_ASIDE)));
         // The cluster simulation covers the loss of nodes.
         assertThat(ends)
-                .isEqualTo(EnumSet.complementOf(
-                        EnumSet.of(SessionEnd.NODE_LOST, SessionEnd.EXPIRED, SessionEnd.KEPT_LONG_ENOUGH)));
+                .isEqualTo(EnumSet.complementOf(EnumSet.of(
+                        SessionEnd.NODE_LOST, SessionEnd.EXPIRED, SessionEnd.CRASHED, SessionEnd.KEPT_LONG_ENOUGH)));
         assertThat(grantedLate).containsExactlyInAnyOrder(ResourceType.values());
     }
 

@@ -258,7 +258,7 @@ final class ApiModel {
      * @param locks number of locks of the request; absent for one
      * @param requested for a child lock, the name that the client requested
      * @param cause for a released or kept event, why the hold ended if its holder did not release it: disconnected,
-     *     node-lost, not-renewed, expired, revoked, or unused if the request never got all its locks
+     *     node-lost, crashed, not-renewed, expired, revoked, or unused if the request never got all its locks
      */
     record Event(
             String id,

@@ -85,7 +85,7 @@ final class ConsoleModel {
      *
      * @param kind wait, hold, or kept. A kept span also starts at the grant, so it includes the client's hold
      * @param end how the span ended. For a wait: granted, refused or withdrawn. Otherwise: released, kept, revoked,
-     *     expired, not-renewed, disconnected, node-lost, or unused if the request never got all its locks
+     *     expired, not-renewed, crashed, disconnected, node-lost, or unused if the request never got all its locks
      * @param name requested name
      * @param token fencing token, which connects a wait with its hold; absent if the request has not waited
      * @param locks number of locks of the request; absent for one

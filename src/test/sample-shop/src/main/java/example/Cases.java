@@ -63,6 +63,10 @@ class Cases {
                 elsewhere("insert into item_tags(item_id, tags) values (?, 'new')", id);
                 return before + " then " + stock.read(id, () -> item.tags.size());
             }
+            case "embedded" -> {
+                elsewhere("update item set width = 9 where id = ?", id);
+                return stock.read(id, () -> item.size);
+            }
             case "deleted" -> {
                 entities.find(Review.class, id);
                 elsewhere("delete from review where id = ?", id);

@@ -1,0 +1,16 @@
+'use strict';
+
+// The worker thread of a Courier. It answers each token with whether it has renewed the lease.
+const { workerData } = require('node:worker_threads');
+const { Transport } = require('./transport.js');
+
+const { port, secret, timeoutMs, urls, ca } = workerData;
+let token = '';
+const transport = new Transport(urls, () => token, ca, timeoutMs);
+port.on('message', (/** @type {string} */ current) => {
+  token = current;
+  transport.send('PUT', '', secret, {}).then(
+    () => port.postMessage(true),
+    () => port.postMessage(false),
+  );
+});

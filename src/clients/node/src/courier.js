@@ -1,0 +1,58 @@
+'use strict';
+
+const { join } = require('node:path');
+const { MessageChannel, Worker, receiveMessageOnPort } = require('node:worker_threads');
+
+/**
+ * @import { Deadline } from './time.js'
+ * @import { Transport } from './transport.js'
+ */
+
+/**
+ * Carries renewals in a worker thread for a program that blocks its event loop. A request needs several turns of the
+ * loop, and such a program may allow only one between its steps. The worker never renews by itself, so a program that
+ * hangs still loses its locks.
+ */
+class Courier {
+  #channel = new MessageChannel();
+  #worker;
+  #transport;
+  /** @type {Deadline | undefined} */
+  #pending;
+
+  /**
+   * @param {Transport} transport
+   * @param {string} secret
+   */
+  constructor(transport, secret) {
+    const { servers, timeoutMs } = transport;
+    const port = this.#channel.port2;
+    const workerData = { port, secret, timeoutMs, urls: servers.map(({ url }) => url), ca: servers[0].ca };
+    this.#transport = transport;
+    this.#worker = new Worker(join(__dirname, 'courier-worker.js'), { workerData, transferList: [port], execArgv: [] });
+    // Without the worker, for example in a bundle, the ordinary renewals remain.
+    this.#worker.on('error', () => {}).unref();
+  }
+
+  /** @param {Deadline} validity what a successful renewal proves */
+  async send(validity) {
+    const token = await this.#transport.token();
+    if (this.#pending) return;
+    this.#pending = validity;
+    this.#channel.port1.postMessage(token);
+  }
+
+  /** Returns what the last renewal has proved, if it has succeeded. This works without a turn of the event loop. */
+  receive() {
+    const result = receiveMessageOnPort(this.#channel.port1);
+    const validity = this.#pending;
+    if (result) this.#pending = undefined;
+    return result?.message ? validity : undefined;
+  }
+
+  close() {
+    void this.#worker.terminate();
+  }
+}
+
+exports.Courier = Courier;

@@ -1,0 +1,195 @@
+'use strict';
+
+const { clearTimeout, setTimeout } = require('node:timers');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Courier } = require('./courier.js');
+const { readEvents } = require('./events.js');
+const { BLOCKED_MS, Deadline, backoffMs } = require('./time.js');
+
+/**
+ * @import { LeaseEvent } from './events.js'
+ * @import { Lease } from './lease.js'
+ */
+
+// How often the clocks are checked, a failed renewal is repeated, and waiters poll while there is no event stream.
+const TICK_MS = 250;
+// With more waiters than this, one renewal polls for all of them.
+const MAX_POLLING_WAITERS = 4;
+const POLL_MS = 1000;
+// How long the first request waits for the event stream, so that even an immediate crash is detected.
+const STREAM_START_MS = 500;
+const IDLE_MS = 10_000;
+const BACKGROUND = { background: true };
+
+/**
+ * Watches the clocks, renews the lease and reads its events, until the lease is idle. The stream only saves time,
+ * because each renewal compares the client's requests with the server's.
+ */
+class Keeper {
+  #lease;
+  #renewal;
+  #idleEnd;
+  #lastNumber;
+  #failovers = 0;
+  #hasStream = false;
+  #isRenewing = false;
+  #stream = new AbortController();
+  #onStreamTried = () => {};
+  /** @type {NodeJS.Timeout | undefined} */
+  #timer;
+  #nextTick = new Deadline(Infinity);
+
+  /**
+   * @param {Lease} lease
+   * @param {boolean} attaches
+   */
+  constructor(lease, attaches) {
+    this.#lease = lease;
+    this.#renewal = new Deadline(lease.ttlMs / 3);
+    this.#lastNumber = lease.lastNumber;
+    // Some programs create a client for each lock, so the stream lingers only after a second request.
+    this.#idleEnd = new Deadline(lease.lastNumber === 1 ? 0 : IDLE_MS);
+    this.started = new Promise((resolve) => {
+      const timer = setTimeout(resolve, STREAM_START_MS);
+      this.#onStreamTried = () => resolve(clearTimeout(timer));
+    });
+    this.tickWithin(TICK_MS);
+    void this.#listen(attaches);
+  }
+
+  /** @param {number} ms */
+  tickWithin(ms) {
+    if (ms >= this.#nextTick.remainingMs) return;
+    clearTimeout(this.#timer);
+    this.#nextTick = new Deadline(ms);
+    this.#timer = setTimeout(() => this.#tick(), Math.max(ms, 1)).unref();
+  }
+
+  #tick() {
+    const lease = this.#lease;
+    const wasBlocked = this.#nextTick.remainingMs < -BLOCKED_MS;
+    let delayMs = Math.min(TICK_MS, lease.ttlMs / 20);
+    for (const claim of lease.held.values()) {
+      if (!lease.check(claim)) delayMs = Math.min(delayMs, claim.hold.remainingMs, lease.validity.remainingMs);
+    }
+    for (const claim of lease.stopping.values()) if (claim.hold.passed) lease.abandon(claim.number);
+    if (this.#isIdle()) return this.#stop();
+    this.#nextTick = new Deadline(Infinity);
+    this.tickWithin(delayMs);
+    if (this.#failovers !== lease.transport.failovers) this.#stream.abort();
+    if (!this.#hasStream) this.#poll();
+    if (wasBlocked && lease.held.size > 0) void this.#renewInWorker();
+    void this.#renewIfDue();
+  }
+
+  #poll() {
+    const { waiting } = this.#lease;
+    if (waiting.size <= MAX_POLLING_WAITERS) waiting.forEach((claim) => claim.wake());
+    else if (this.#renewal.remainingMs > POLL_MS) this.#renewal = new Deadline(POLL_MS);
+  }
+
+  #isIdle() {
+    const { held, waiting, orphans, validity, lastNumber, isOver } = this.#lease;
+    if (this.#lastNumber !== lastNumber) this.#idleEnd = new Deadline(IDLE_MS);
+    this.#lastNumber = lastNumber;
+    const isNeeded = held.size + waiting.size + this.#lease.releasing > 0 || (orphans.size > 0 && !validity.passed);
+    return isOver || (!isNeeded && this.#idleEnd.passed);
+  }
+
+  #stop() {
+    this.#lease.courier?.close();
+    this.#lease.keeper = this.#lease.courier = undefined;
+    this.#stream.abort();
+  }
+
+  async #renewInWorker() {
+    const lease = this.#lease;
+    try {
+      lease.courier ??= new Courier(lease.transport, lease.secret);
+      await lease.courier.send(lease.nextValidity());
+    } catch (error) {
+      lease.lastFailure = String(error);
+    }
+  }
+
+  async #renewIfDue() {
+    if (this.#isRenewing) return;
+    this.#isRenewing = true;
+    const lease = this.#lease;
+    try {
+      if (this.#renewal.passed) {
+        this.#renewal = new Deadline(lease.ttlMs / 3);
+        if (lease.held.size + lease.waiting.size > 0) await this.#renew();
+      }
+      for (const number of [...lease.orphans]) {
+        await lease.send('DELETE', `/locks/${number}`, undefined, BACKGROUND);
+        lease.orphans.delete(number);
+      }
+      lease.lastFailure = undefined;
+    } catch (error) {
+      lease.lastFailure = String(error);
+      this.#renewal = new Deadline(0);
+      // The oldest waiter reports a long outage.
+      lease.waiting.values().next().value?.wake();
+    } finally {
+      this.#isRenewing = false;
+    }
+  }
+
+  /** Renews the lease, and catches up on missed events. The list of losses is not enough, because it is bounded. */
+  async #renew() {
+    const lease = this.#lease;
+    const held = new Set(lease.held.keys());
+    const waiting = new Map(lease.waiting);
+    const answer = await lease.send('PUT', '', {}, BACKGROUND);
+    for (const { number, reason, detail } of Array.isArray(answer.lost) ? answer.lost : [])
+      lease.lose(number, reason, detail ?? reason, detail);
+    // flomd 1.0.0 lists the requests only on demand.
+    const { locks = [] } = answer.held ? answer : await lease.send('GET', '', undefined, BACKGROUND);
+    /** @param {'held' | 'waiting'} state */
+    const numbers = (state) => answer[state] ?? locks.filter((lock) => lock.state === state).map((lock) => lock.number);
+    for (const number of numbers('held')) held.delete(number);
+    for (const number of numbers('waiting')) waiting.delete(number);
+    for (const number of held) lease.lose(number, 'revoked', 'the server no longer has it');
+    waiting.forEach((claim) => claim.wake());
+  }
+
+  /** @param {boolean} attaches */
+  async #listen(attaches) {
+    const lease = this.#lease;
+    let failures = 0;
+    do {
+      this.#stream = new AbortController();
+      this.#failovers = lease.transport.failovers;
+      const attachment = attaches ? ++lease.attachments : undefined;
+      await readEvents(lease.transport, lease.secret, attachment, this.#stream, this.#onEvent).catch(() => {});
+      if (this.#hasStream) failures = 0;
+      this.#setStream(false);
+      await sleep(backoffMs(failures++, lease.lastFailure ? POLL_MS : IDLE_MS), undefined, { ref: false });
+    } while (lease.keeper === this);
+  }
+
+  /**
+   * A new stream may have missed events, and a broken one may mean that the server has stopped. Both need a renewal.
+   *
+   * @param {boolean} hasStream
+   */
+  #setStream(hasStream) {
+    if (hasStream !== this.#hasStream) this.#renewal = new Deadline(0);
+    this.#hasStream = hasStream;
+    this.#onStreamTried();
+  }
+
+  /**
+   * @param {string | undefined} kind
+   * @param {LeaseEvent} event
+   */
+  #onEvent = (kind, { number = 0, reason, loss = 'revoked' }) => {
+    this.#setStream(true);
+    if (kind === 'lost') this.#lease.lose(number, loss, reason ?? loss, reason);
+    else if (kind === 'ended') this.#lease.end(reason);
+    else this.#lease.waiting.get(number)?.wake();
+  };
+}
+
+exports.Keeper = Keeper;

@@ -1,0 +1,178 @@
+'use strict';
+
+const { clearTimeout, setTimeout } = require('node:timers');
+const { LockBusyError, LockLostError, RefusedError, UnavailableError, quote } = require('./errors.js');
+const { Claim } = require('./lease.js');
+const { Deadline, SAFETY_MARGIN, backoffMs, duration } = require('./time.js');
+
+/**
+ * @import { Lease } from './lease.js'
+ * @import { Answer } from './server.js'
+ * @import { Service } from './service.js'
+ */
+
+/**
+ * What a call asks for. `resource` and `options` are HTTP parameters.
+ *
+ * @typedef {{ resource: { resource: unknown }, options: object, waitMs: number, holdMs: number, owner: string }} Terms
+ */
+
+/** @typedef {{ lease: Lease, answer: Answer }} Grant */
+
+// flomd 1.0.0 has no unlimited wait, so there a new request is made after this time. If the server's limit is lower,
+// the time is halved until the server accepts it.
+const MAX_WAIT_MS = 24 * 3_600_000;
+const MIN_PAUSE_MS = 20;
+
+/** Sends a request, and repeats it whenever it is woken. Only a response grants the lock, never an event. */
+class Request extends Claim {
+  #waitEnd;
+  /** @type {Deadline | undefined} */
+  #outage;
+  /** @type {Lease | undefined} */
+  #lease;
+  #failures = 0;
+  #hasReachedServer = false;
+
+  /**
+   * @param {Service} service
+   * @param {Terms} terms
+   */
+  constructor(service, terms) {
+    super(quote(terms.resource.resource));
+    this.service = service;
+    this.terms = terms;
+    this.#waitEnd = new Deadline(terms.waitMs);
+  }
+
+  /**
+   * Waits for the lock, and withdraws the request if it does not succeed.
+   *
+   * @param {AbortSignal} signal
+   * @returns {Promise<Grant>}
+   */
+  async run(signal) {
+    signal.addEventListener('abort', () => this.wake());
+    try {
+      for (let isFirst = true; ; isFirst = false) {
+        const since = performance.now();
+        const woken = new Promise((resolve) => (this.wake = () => resolve(undefined)));
+        const attempt = () => this.#ask(signal, since).catch((error) => this.#recover(error, since));
+        const result = await (isFirst ? this.service.inTurn(this.label, attempt) : attempt());
+        if (typeof result !== 'number') return result;
+        const timer = setTimeout(this.wake, result);
+        await woken;
+        clearTimeout(timer);
+      }
+    } catch (error) {
+      this.#lease?.abandon(this.number);
+      if (!(error instanceof UnavailableError))
+        await this.#lease?.send('DELETE', `/locks/${this.number}`).then(
+          () => this.#lease?.orphans.delete(this.number),
+          () => {},
+        );
+      throw signal.aborted ? signal.reason : error;
+    }
+  }
+
+  /** @param {number} holdMs */
+  holdDeadline(holdMs) {
+    return new Deadline(holdMs - Math.min(holdMs, this.service.ttlMs) * SAFETY_MARGIN);
+  }
+
+  /**
+   * Returns the grant, or the longest pause before the next attempt.
+   *
+   * @param {AbortSignal} signal
+   * @param {number} since
+   * @returns {Promise<Grant | number>}
+   */
+  async #ask(signal, since) {
+    signal.throwIfAborted();
+    if (!this.#lease) {
+      const registered = await this.service.register(this, since);
+      this.#lease = registered.lease;
+      this.#hasReachedServer ||= registered.isNew;
+    }
+    const lease = this.#lease;
+    // Each repetition restarts the hold time, so it counts from this moment.
+    this.hold = this.holdDeadline(this.terms.holdMs);
+    this.isOvertaken = false;
+    const answer = await lease.send('PUT', `/locks/${this.number}`, this.#parameters(lease), { signal, since });
+    this.#hasReachedServer = true;
+    this.#outage = undefined;
+    if (answer.state === 'waiting') return Math.max(Math.min(this.#waitEnd.remainingMs, MAX_WAIT_MS), MIN_PAUSE_MS);
+    if (answer.state !== 'held') throw new RefusedError(`unexpected response: ${quote(answer)}`);
+    // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
+    if (this.isOvertaken || lease.validity.remainingMs <= lease.ttlMs / 3) return 0;
+    lease.waiting.delete(this.number);
+    lease.held.set(this.number, this);
+    lease.keeper?.tickWithin(this.hold.remainingMs);
+    return { lease, answer };
+  }
+
+  /** @param {Lease} lease */
+  #parameters({ maxWaitMs }) {
+    const { resource, options, waitMs, owner } = this.terms;
+    const leftMs = waitMs === Infinity ? maxWaitMs : Math.min(waitMs, Math.max(this.#waitEnd.remainingMs, 1));
+    return {
+      ...resource,
+      ...options,
+      wait: duration(leftMs) ?? 'forever',
+      owner: maxWaitMs ? undefined : owner,
+      poll: '0ms',
+    };
+  }
+
+  /**
+   * Returns the pause before the next attempt, or throws if there is none.
+   *
+   * @param {unknown} error
+   * @param {number} since
+   */
+  #recover(error, since) {
+    if (error instanceof UnavailableError) return this.#endure(error, since);
+    if (error instanceof RefusedError && this.#adapt(error.parameter)) return 0;
+    const isGone =
+      error instanceof LockLostError && ['lease-over', 'released', 'forgotten'].includes(error.reason ?? '');
+    if (isGone || error instanceof LockBusyError) {
+      this.#lease?.remove(this.number);
+      this.#lease = undefined;
+      if (isGone) return this.#endure(error, since);
+      if (error.reason === 'timed-out' && this.terms.waitMs === Infinity) return 0;
+    }
+    throw error;
+  }
+
+  /**
+   * Adapts the next attempt to flomd 1.0.0. Returns false if the refusal has another cause.
+   *
+   * @param {string | undefined} rejected
+   */
+  #adapt(rejected) {
+    const lease = this.#lease;
+    if (lease && rejected === 'owner') lease.maxWaitMs ??= MAX_WAIT_MS;
+    else if (lease?.maxWaitMs && lease.maxWaitMs >= 1000 && rejected === 'wait' && this.terms.waitMs === Infinity)
+      lease.maxWaitMs /= 2;
+    else return false;
+    return true;
+  }
+
+  /**
+   * Gives up after failures for the whole timeout, unless the request has reached a server and may still wait.
+   *
+   * @param {LockLostError | UnavailableError} failure
+   * @param {number} since
+   */
+  #endure(failure, since) {
+    this.#outage ??= new Deadline(this.service.timeoutMs - (performance.now() - since));
+    if (this.#outage.passed) {
+      if (this.#waitEnd.passed || !this.#hasReachedServer) throw new UnavailableError(failure.message, failure);
+      process.emitWarning(`still waiting for ${this.label}: ${failure.message}`, 'FlomdWarning');
+      this.#outage = undefined;
+    }
+    return backoffMs(this.#failures++);
+  }
+}
+
+exports.Request = Request;

@@ -1,0 +1,116 @@
+'use strict';
+
+const http = require('node:http');
+const https = require('node:https');
+const { startTimeout } = require('./time.js');
+
+/** @import { Problem } from './errors.js' */
+
+/**
+ * The members of the server's responses that the library reads.
+ *
+ * @typedef {object} Answer
+ * @property {string} [state]
+ * @property {string} [token]
+ * @property {string} [element]
+ * @property {string[]} [elements]
+ * @property {string} [warning]
+ * @property {string | { number: number, reason: string, detail?: string }[]} [lost]
+ * @property {boolean} [forgotten]
+ * @property {number[]} [held]
+ * @property {number[]} [waiting]
+ * @property {{ number: number, state: string }[]} [locks]
+ */
+
+// Enough for the list of a lease with the greatest number of requests.
+const MAX_RESPONSE_LENGTH = 16 << 20;
+const MISDIRECTED_REQUEST = 421;
+const UNKNOWN_HOST = 'the server does not accept this host name (status 421); add it to flom.http.allowed-hosts';
+
+/** One address and its idle connections. */
+class Server {
+  #protocol;
+  #agent;
+  /** Counts the failed exchanges, after each of which a request may have been sent again. */
+  failures = 0;
+
+  /**
+   * @param {string} url
+   * @param {Buffer | undefined} ca
+   */
+  constructor(url, ca) {
+    if (!/^https?:\/\/[^@?#]+$/.test(url) || !URL.canParse(url)) {
+      // The message omits the URL, which may contain a password.
+      throw new TypeError('a URL must have the form http[s]://host[:port][/path], without credentials or a query');
+    }
+    this.#protocol = url.startsWith('https') ? https : http;
+    if (ca && this.#protocol === http)
+      throw new TypeError(`a certificate authority is set, but ${url} does not use https`);
+    this.url = url.replace(/\/+$/, '');
+    this.ca = ca;
+    this.#agent = new this.#protocol.Agent({ keepAlive: true, ca });
+  }
+
+  /** Closes the idle connections, because whatever has broken one has probably broken all. */
+  distrust() {
+    this.failures++;
+    for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
+  }
+
+  /**
+   * Sends one request. A failure is a result, so that no error of Node, which may refer to the headers, escapes.
+   *
+   * @param {{ method: string, path: string, headers: http.OutgoingHttpHeaders, body: string | undefined, timeoutMs: number,
+   *   signal: AbortSignal | undefined, background: boolean }} exchange
+   * @returns {Promise<{ status: number, answer?: Answer & Problem, failure?: string, untrusted?: boolean }>}
+   */
+  async exchange(exchange) {
+    const { method, path, headers, body, timeoutMs, signal, background } = exchange;
+    const request = this.#protocol.request(`${this.url}/api/v1/lease${path}`, {
+      method,
+      headers,
+      signal,
+      agent: this.#agent,
+    });
+    if (background) request.once('socket', (socket) => socket.unref());
+    const cancelTimeout = startTimeout(timeoutMs, () => request.destroy(new Error('timed out')));
+    try {
+      /** @type {http.IncomingMessage} */
+      const response = await new Promise((resolve, reject) => {
+        request.on('response', resolve).on('error', reject).end(body);
+      });
+      let text = '';
+      for await (const chunk of response.setEncoding('utf8')) {
+        text += chunk;
+        if (text.length > MAX_RESPONSE_LENGTH) break;
+      }
+      const status = response.statusCode ?? 0;
+      if (status === MISDIRECTED_REQUEST) return { status, failure: UNKNOWN_HOST };
+      const answer = parse(text);
+      return answer ? { status, answer } : { status, failure: `status ${status}, which is not a flomd response` };
+    } catch (error) {
+      const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
+      if (!signal?.aborted) this.distrust();
+      // The server may have closed the idle connection.
+      if (request.reusedSocket && (code === 'ECONNRESET' || code === 'EPIPE')) return this.exchange(exchange);
+      return { status: 0, failure: message || code, untrusted: /CERT|UNABLE_TO_VERIFY/.test(code ?? '') };
+    } finally {
+      cancelTimeout();
+    }
+  }
+}
+
+/**
+ * @param {string} text
+ * @returns {(Answer & Problem) | undefined}
+ */
+function parse(text) {
+  try {
+    return text.trimStart().startsWith('{') ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+exports.MISDIRECTED_REQUEST = MISDIRECTED_REQUEST;
+exports.Server = Server;

@@ -1,0 +1,79 @@
+'use strict';
+
+const { Keeper } = require('./keeper.js');
+const { Lease } = require('./lease.js');
+const { duration } = require('./time.js');
+
+/**
+ * @import { Claim } from './lease.js'
+ * @import { Transport } from './transport.js'
+ */
+
+/** What the locks of one client share. It owns the lease, and replaces it when it has ended. */
+class Service {
+  /** @type {Lease | undefined} */
+  #lease;
+  /** @type {Promise<Lease> | undefined} */
+  #opening;
+  /** @type {Map<string, Promise<unknown>>} */
+  #turns = new Map();
+  #name;
+  #attaches;
+
+  /**
+   * @param {Transport} transport
+   * @param {{ ttlMs: number, timeoutMs: number, name: string, crashDetection: boolean }} options
+   */
+  constructor(transport, { ttlMs, timeoutMs, name, crashDetection }) {
+    this.transport = transport;
+    this.ttlMs = ttlMs;
+    this.timeoutMs = timeoutMs;
+    this.#name = name;
+    this.#attaches = crashDetection;
+  }
+
+  /**
+   * Gives the claim a number in a lease that is being renewed.
+   *
+   * @param {Claim} claim
+   * @param {number} since
+   */
+  async register(claim, since) {
+    const before = this.#lease;
+    const lease = before?.isUsable ? before : await (this.#opening ??= this.#open(since));
+    claim.number = ++lease.lastNumber;
+    lease.waiting.set(claim.number, claim);
+    await (lease.keeper ??= new Keeper(lease, this.#attaches)).started;
+    return { lease, isNew: lease !== before };
+  }
+
+  /** @param {number} since */
+  async #open(since) {
+    try {
+      const lease = new Lease(this.transport, this.ttlMs);
+      await lease.send('POST', '', { ttl: duration(this.ttlMs), name: this.#name }, { since });
+      return (this.#lease = lease);
+    } finally {
+      this.#opening = undefined;
+    }
+  }
+
+  /**
+   * Sends the first attempts for one name one after the other, so that calls are granted in their order.
+   *
+   * @template T
+   * @param {string} label
+   * @param {() => Promise<T>} attempt
+   */
+  async inTurn(label, attempt) {
+    const turn = this.#turns.get(label)?.then(attempt, attempt) ?? attempt();
+    this.#turns.set(label, turn);
+    try {
+      return await turn;
+    } finally {
+      if (this.#turns.get(label) === turn) this.#turns.delete(label);
+    }
+  }
+}
+
+exports.Service = Service;

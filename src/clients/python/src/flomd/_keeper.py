@@ -1,0 +1,187 @@
+"""The background threads of a lease."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable
+
+from ._events import read_events
+from ._http import Json
+from ._lease import Claim, Lease
+from ._support import Deadline, log, pauses
+
+# Timers stand still while the host sleeps, so the clocks are checked at least this often.
+MAX_CHECK_INTERVAL = 1.0
+# How often a failed renewal is repeated, and how often waiters poll while there is no event stream.
+RETRY_INTERVAL = 0.25
+# With more waiters than this, one renewal a second polls for all of them.
+MAX_POLLING_WAITERS = 4
+# How long the first request waits for the event stream, so that even an immediate crash is detected.
+STREAM_START_TIME = 0.5
+IDLE_TIME = 10.0
+
+
+class Keeper:
+    """Watches the clocks, renews the lease and reads its events, with one thread each, until the lease is idle.
+
+    All threads start before a lock is requested, and survive any error. The stream only saves time, because each
+    renewal compares the client's requests with the server's.
+    """
+
+    def __init__(self, lease: Lease, attaches: bool) -> None:
+        self._lease = lease
+        self._attaches = attaches
+        self._has_stream = False
+        self._stream_tried = threading.Event()
+        self._renew_now = threading.Event()
+        self._stopped = threading.Event()
+        self._renewal = Deadline(lease.ttl / 3)
+        self._poll = Deadline(0)
+        self._reconnects = pauses(IDLE_TIME)
+        self._last_number = lease.last_number
+        # Some programs create a client for each lock, so the threads linger only after a second request.
+        self._idle_end = Deadline(0 if lease.last_number == 1 else IDLE_TIME)
+
+    def start(self) -> None:
+        self._lease.keeper = self
+        try:
+            for step in (self._watch, self._renew_if_due, self._listen):
+                threading.Thread(target=self._repeat, args=(step,), name="flomd-lease", daemon=True).start()
+        except BaseException:
+            self._stop()
+            raise
+        self._stream_tried.wait(STREAM_START_TIME)
+
+    def _stop(self) -> None:
+        self._lease.keeper = None
+        self._stopped.set()
+        self._renew_now.set()
+
+    def _repeat(self, step: Callable[[], None]) -> None:
+        while not self._stopped.is_set():
+            try:
+                step()
+            except BaseException:
+                log.exception("a thread of the lease has failed, and continues")
+                self._stopped.wait(RETRY_INTERVAL)
+
+    def _watch(self) -> None:
+        """Report losses. This thread does no I/O, so that no request can delay the report."""
+        lease = self._lease
+        lease.changed.clear()
+        pause = MAX_CHECK_INTERVAL if self._has_stream and lease.last_number > 1 else RETRY_INTERVAL
+        for claim in list(lease.held.values()):
+            lease.check(claim)
+            pause = min(pause, claim.hold.remaining(), lease.validity.remaining())
+        while lease.unreported:
+            _report(lease.unreported.pop(0))
+        for claim in list(lease.stopping.values()):
+            if claim.hold.passed():
+                lease.orphans.add(claim.number)
+                lease.remove(claim.number)
+        self._poll_without_stream()
+        self._stop_if_idle()
+        lease.changed.wait(max(pause, 0))
+
+    def _poll_without_stream(self) -> None:
+        if self._has_stream or not self._poll.passed():
+            return
+        waiting = list(self._lease.waiting)
+        if len(waiting) > MAX_POLLING_WAITERS:
+            self._poll = Deadline(MAX_CHECK_INTERVAL)
+            self._renew_now.set()
+        else:
+            for number in waiting:
+                self._lease.wake(number)
+
+    def _stop_if_idle(self) -> None:
+        lease = self._lease
+        with lease.mutex:
+            if self._last_number != lease.last_number:
+                self._last_number, self._idle_end = lease.last_number, Deadline(IDLE_TIME)
+            is_needed = (
+                lease.held or lease.waiting or lease.releasing or (lease.orphans and not lease.validity.passed())
+            )
+            if not lease.unreported and (lease.is_over or (not is_needed and self._idle_end.passed())):
+                self._stop()
+
+    def _renew_if_due(self) -> None:
+        lease = self._lease
+        if self._renew_now.wait(max(min(self._renewal.remaining(), MAX_CHECK_INTERVAL), 0)):
+            self._renew_now.clear()
+            self._renewal = Deadline(0)
+        if self._stopped.is_set():
+            return
+        try:
+            if self._renewal.passed():
+                self._renewal = Deadline(lease.ttl / 3)
+                if lease.held or lease.waiting:
+                    self._renew()
+            for number in list(lease.orphans):
+                lease.send("DELETE", f"/locks/{number}")
+                lease.orphans.discard(number)
+        except Exception as error:
+            if lease.last_failure is None:
+                log.info("the lease was not renewed: %s", error)
+            lease.last_failure = error
+            self._renewal = Deadline(min(RETRY_INTERVAL, lease.ttl / 20))
+            # The oldest waiter reports a long outage.
+            lease.wake(min(list(lease.waiting), default=0))
+        else:
+            lease.last_failure = None
+
+    def _renew(self) -> None:
+        """Renew the lease, and catch up on missed events. The list of losses is not enough, because it is bounded."""
+        lease = self._lease
+        held, waiting = set(lease.held), set(lease.waiting)
+        answer = lease.send("PUT", "")
+        for lost in answer.get("lost", ()):
+            lease.lose(lost["number"], lost["reason"], lost.get("detail", lost["reason"]), lost.get("detail"))
+        if "held" not in answer:
+            # flomd 1.0.0 lists the requests only on demand.
+            locks = lease.send("GET", "")["locks"]
+            answer = {
+                state: [lock["number"] for lock in locks if lock["state"] == state] for state in ("held", "waiting")
+            }
+        for number in held.difference(answer["held"]):
+            lease.lose(number, "revoked", "the server no longer has it")
+        for number in sorted(waiting.difference(answer["waiting"])):
+            lease.wake(number)
+
+    def _listen(self) -> None:
+        lease = self._lease
+        lease.attachments += 1
+        attachment = lease.attachments if self._attaches else None
+        try:
+            read_events(lease.transport, lease.secret, attachment, lambda: not self._stopped.is_set(), self._on_event)
+        except Exception as error:
+            log.debug("no event stream: %s", error)
+        if self._has_stream:
+            # The server may have stopped, so ask until one answers.
+            self._has_stream = False
+            self._renew_now.set()
+        self._stream_tried.set()
+        self._stopped.wait(min(next(self._reconnects), MAX_CHECK_INTERVAL if lease.last_failure else IDLE_TIME))
+
+    def _on_event(self, kind: str, event: Json) -> None:
+        if not self._has_stream:
+            self._has_stream = True
+            self._reconnects = pauses(IDLE_TIME)
+            self._stream_tried.set()
+            self._renew_now.set()
+        if kind == "lost":
+            self._lease.lose(event["number"], event["loss"], event["reason"], event["reason"])
+        elif kind == "ended":
+            self._lease.end(event.get("reason"))
+        elif "number" in event:
+            self._lease.wake(event["number"])
+
+
+def _report(claim: Claim) -> None:
+    """Call the application in a thread of its own, because it may block. If none can be started, use this one."""
+    log.warning("%s", claim.loss)
+    if claim.on_lost and claim.loss:
+        try:
+            threading.Thread(target=claim.on_lost, args=(claim.loss,), name="flomd-lost", daemon=True).start()
+        except RuntimeError:
+            claim.on_lost(claim.loss)

@@ -1,0 +1,201 @@
+"""One acquisition of a lock, for threads and for tasks."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import functools
+import math
+import queue
+import time
+from collections.abc import Callable
+from typing import NamedTuple, TypeVar
+
+from ._errors import FlomdError, LockBusyError, LockLostError, RefusedError, UnavailableError
+from ._http import Json
+from ._lease import NEVER, Claim, Lease
+from ._service import Service
+from ._support import SAFETY_MARGIN, Deadline, Lane, log, pauses
+
+T = TypeVar("T")
+
+# flomd 1.0.0 has no unlimited wait, so there a new request is made after this time. If the server's limit is lower,
+# the time is halved until the server accepts it.
+MAX_WAIT = 24 * 3600.0
+MIN_PAUSE = 0.02
+
+
+class Terms(NamedTuple):
+    """What a Lock asks for. ``resource`` and ``options`` are HTTP parameters."""
+
+    label: str
+    resource: Json
+    options: Json
+    wait: float
+    hold: float
+    on_lost: Callable[[LockLostError], object] | None
+
+
+class Request(Claim):
+    """Sends the request, and repeats it whenever it is woken. Only a response grants the lock, never an event."""
+
+    def __init__(self, service: Service, terms: Terms, owner: str) -> None:
+        super().__init__(terms.label, terms.on_lost)
+        self.service = service
+        self.terms = terms
+        self.answer: Json = {}
+        self._owner = owner
+        self._wait_end = NEVER if terms.wait == math.inf else Deadline(terms.wait)
+        self._outage: Deadline | None = None
+        self._backoff = pauses()
+        self._has_reached_server = False
+        self._is_withdrawn = False
+
+    def run(self) -> Request:
+        woken: queue.SimpleQueue[None] = queue.SimpleQueue()
+        self.wake = lambda: woken.put(None) if woken.empty() else None
+        try:
+            while (pause := self._attempt(time.monotonic())) is not None:
+                with contextlib.suppress(queue.Empty):
+                    woken.get(timeout=pause)
+        except BaseException:
+            self._withdraw(time.monotonic())
+            raise
+        return self
+
+    async def run_async(self) -> Request:
+        loop, woken = asyncio.get_running_loop(), asyncio.Event()
+        self.wake = lambda: loop.call_soon_threadsafe(woken.set)
+        lane = self.service.entry_lanes[hash(self.label) % len(self.service.entry_lanes)]
+        try:
+            while (pause := await in_lane(lane, self._attempt)) is not None:
+                timer = loop.call_later(pause, woken.set)
+                try:
+                    await woken.wait()
+                finally:
+                    timer.cancel()
+                woken.clear()
+                lane = self.later_lane()
+        except GeneratorExit:
+            self._is_withdrawn = True
+            self.abandon()
+            raise
+        except BaseException:
+            # An attempt that is under way sees the flag after it has registered, and cleans up by itself.
+            self._is_withdrawn = True
+            if self.lease:
+                await in_lane(self.later_lane(), self._withdraw)
+            raise
+        return self
+
+    def later_lane(self) -> Lane:
+        return self.service.later_lanes[hash(self.label) % len(self.service.later_lanes)]
+
+    def hold_deadline(self, hold: float) -> Deadline:
+        return NEVER if hold == math.inf else Deadline(hold - min(hold, self.service.ttl) * SAFETY_MARGIN)
+
+    def abandon(self) -> None:
+        """Leave the release to the renewer."""
+        if lease := self.lease:
+            lease.orphans.add(self.number)
+            self._unregister()
+
+    def _unregister(self) -> None:
+        lease, self.lease = self.lease, None
+        if lease:
+            lease.remove(self.number)
+
+    def _withdraw(self, since: float) -> None:
+        """Leave the queue, or release the lock if it has just been granted."""
+        if lease := self.lease:
+            self.abandon()
+            with contextlib.suppress(Exception):
+                lease.send("DELETE", f"/locks/{self.number}", None, since)
+                lease.orphans.discard(self.number)
+
+    def _attempt(self, since: float) -> float | None:
+        """Return None if the lock is held, or else the longest pause before the next attempt."""
+        if self._is_withdrawn:
+            return None
+        lease = None
+        try:
+            if not self.lease:
+                self._has_reached_server |= self.service.register(self, since)
+            lease = self.lease
+            if self._is_withdrawn or not lease:
+                self.abandon()
+                return None
+            return self._ask(lease, since)
+        except LockBusyError as error:
+            self._unregister()
+            if error.reason != "timed-out" or self.terms.wait != math.inf:
+                raise
+        except RefusedError as error:
+            if not lease or not self._adapt(lease, error.parameter):
+                raise
+        except LockLostError as error:
+            if error.reason not in ("lease-over", "released", "forgotten"):
+                raise
+            self._unregister()
+            return self._endure(error, since)
+        except UnavailableError as error:
+            return self._endure(error, since)
+        return 0
+
+    def _ask(self, lease: Lease, since: float) -> float | None:
+        terms, notices = self.terms, lease.notices
+        wait = min(terms.wait, max(self._wait_end.remaining(), 0.001))
+        # Each repetition restarts the hold time, so it counts from this moment.
+        self.hold = self.hold_deadline(terms.hold)
+        parameters = {**terms.resource, **terms.options, **lease.wait_parameters(wait, self._owner), "poll": "0ms"}
+        answer = lease.send("PUT", f"/locks/{self.number}", parameters, since)
+        self._has_reached_server = True
+        self._outage = None
+        if answer.get("state") == "held":
+            self.answer = answer
+            return None if lease.grant(self, notices) else 0
+        if answer.get("state") != "waiting":
+            raise RefusedError(f"unexpected response: {answer!r}")
+        return max(min(self._wait_end.remaining(), MAX_WAIT), MIN_PAUSE)
+
+    def _adapt(self, lease: Lease, rejected: str | None) -> bool:
+        """Adapt the next attempt to flomd 1.0.0. Return false if the refusal has another cause."""
+        if rejected == "owner":
+            lease.max_wait = lease.max_wait or MAX_WAIT
+        elif rejected == "wait" and self.terms.wait == math.inf and lease.max_wait and lease.max_wait >= 1:
+            lease.max_wait /= 2
+        else:
+            return False
+        return True
+
+    def _endure(self, failure: FlomdError, since: float) -> float:
+        """Give up after failures for the whole timeout, unless the request has reached a server and may still wait."""
+        self._outage = self._outage or Deadline(self.service.timeout - (time.monotonic() - since))
+        if self._outage.passed():
+            if self._wait_end.passed() or not self._has_reached_server:
+                self.abandon()
+                raise UnavailableError(str(failure), failure._problem) from None
+            log.warning("still waiting for %s: %s", self.label, failure)
+            self._outage = None
+        return next(self._backoff)
+
+
+def in_lane(lane: Lane, function: Callable[[float], T]) -> asyncio.Future[T]:
+    """Call the function with the time at which it was queued. It runs even if the future is cancelled."""
+    loop, since = asyncio.get_running_loop(), time.monotonic()
+    future: asyncio.Future[T] = loop.create_future()
+
+    def run() -> None:
+        try:
+            complete = functools.partial(future.set_result, function(since))
+        except BaseException as error:
+            complete = functools.partial(future.set_exception, error)
+        with contextlib.suppress(RuntimeError):  # The loop may be closed.
+            loop.call_soon_threadsafe(lambda: future.done() or complete())
+
+    try:
+        lane.submit(run)
+    except RuntimeError:
+        # No thread can be started. Blocking the loop is better than a lock that is never released.
+        run()
+    return future

@@ -1,0 +1,56 @@
+"""What the locks of one client share in one process."""
+
+from __future__ import annotations
+
+import getpass
+import os
+import socket
+import sys
+import threading
+
+from ._http import Transport
+from ._keeper import Keeper
+from ._lease import Claim, Lease
+from ._support import Lane, duration
+
+
+class Service:
+    """Owns the client's lease, and replaces it when it has ended. Thread-safe.
+
+    Attributes:
+        entry_lanes: Send the first attempts of tasks. One name always uses one lane, which keeps the order of calls.
+        later_lanes: Send all other requests of tasks, so that holders do not queue behind new waiters.
+    """
+
+    def __init__(self, transport: Transport, ttl: float, timeout: float, name: str | None, attaches: bool) -> None:
+        self.transport = transport
+        self.ttl = ttl
+        self.timeout = timeout
+        self.entry_lanes = (Lane(), Lane())
+        self.later_lanes = (Lane(), Lane(), Lane())
+        self._name = name
+        self._attaches = attaches
+        self._lease: Lease | None = None
+        self._opening = threading.Lock()
+
+    def register(self, claim: Claim, since: float) -> bool:
+        """Give the claim a number in a lease that is being renewed. Return whether that needed a new lease."""
+        with self._opening:
+            lease = before = self._lease
+            if lease is None or not lease.is_usable():
+                lease = Lease(self.transport, self.ttl)
+                lease.send("POST", "", {"ttl": duration(self.ttl), "name": self._name or _describe_process()}, since)
+                self._lease = lease
+            if not lease.add(claim):
+                Keeper(lease, self._attaches).start()
+            return lease is not before
+
+
+def _describe_process() -> str:
+    """Describe this process in the form that the console understands: ``user@host program[pid]``."""
+    try:
+        user = getpass.getuser()
+    except (KeyError, OSError):
+        user = "?"
+    program = os.path.basename(sys.argv[0]) or "python"
+    return f"{user:.20}@{socket.gethostname():.40} {program:.25}[{os.getpid()}]"

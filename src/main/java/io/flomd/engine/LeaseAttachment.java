@@ -1,0 +1,58 @@
+package io.flomd.engine;
+
+import io.flomd.table.LeaseKey;
+import io.flomd.table.LockEffect;
+import io.flomd.table.LockTable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's promise that its lease lives only as long as one connection, and that only the end of its process closes
+ * that connection in an orderly way (ADR-27).
+ *
+ * @param number greater than those of the client's earlier connections
+ * @param clientAddress the address and port of the socket, as the client sees them
+ */
+public record LeaseAttachment(long number, String clientAddress) {
+    public static final String FORM = "([1-9][0-9]{0,17})@([!-~]{1,80}:[0-9]{1,5})";
+    public static final String ALLOWED = "a number and the socket's local address, as in 1@192.0.2.7:41234";
+
+    private static final Pattern PATTERN = Pattern.compile(FORM);
+
+    /** Returns null if the text is invalid. */
+    public static @Nullable LeaseAttachment parse(String text) {
+        Matcher parts = PATTERN.matcher(text);
+        return parts.matches() ? new LeaseAttachment(Long.parseLong(parts.group(1)), parts.group(2)) : null;
+    }
+
+    /** Records the attachment in the table. Returns false if the table cannot do that yet. */
+    public boolean begin(LockEngine engine, LeaseKey lease) {
+        return send(engine, lease, handle -> handle.attach(number));
+    }
+
+    public void onProcessGone(LockEngine engine, LeaseKey lease, LeaseBounds bounds) {
+        send(engine, lease, handle -> handle.abandon(number, bounds.crashDelay()));
+    }
+
+    /** Uses a handle of its own, because that of the connection may be closed before its command is sent. */
+    private static boolean send(LockEngine engine, LeaseKey lease, Consumer<LeaseHandle> command) {
+        if (engine.query(LockTable::level) < LockTable.LEVEL_5) {
+            return false;
+        }
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        LeaseHandle handle = engine.leaseHandle(lease, effect -> {
+            if (effect instanceof LockEffect.LeaseReply) {
+                answered.complete(null);
+            }
+        });
+        if (handle == null) {
+            return false;
+        }
+        CompletableFuture<Void> unused = answered.thenRun(handle::close);
+        command.accept(handle);
+        return true;
+    }
+}
