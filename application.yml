@@ -98,7 +98,8 @@ flom:
     # Spring SSL bundle to use instead of the three PEM files.
     # Allowed: empty (none), or the name of a bundle under spring.ssl.bundle
     bundle: ""
-    # Whether clients must present a certificate: "need" or "none". Allowed: need or none
+    # What clients must present: "need" (a certificate), "token" or "none". With "token", HTTP uses TLS too.
+    # Allowed: need, token or none
     client-auth: need
     # Interval at which the server checks the three PEM files for changes. Changes apply to new connections.
     # Allowed: 100ms to 1h
@@ -264,6 +265,9 @@ flom:
     client-token: ""
     # File that contains the client token. Allowed: empty (none), or the path of a file
     client-token-file: ""
+    # File with the name and the token of a client on each line. These tokens are valid on both ports.
+    # Allowed: empty (none), or the path of a file
+    clients-file: ""
     # Bearer token that lets remote clients release any lock and close any session.
     # Allowed: empty (none), or 16 to 256 visible ASCII characters
     operator-token: ""

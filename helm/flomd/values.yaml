@@ -73,6 +73,9 @@ tls:
   issuer: ""
   # -- Kind of that issuer: Issuer or ClusterIssuer.
   issuerKind: Issuer
+  # -- Secret whose key `clients` lists names and tokens. Both ports then use TLS, and clients need a token
+  # instead of a certificate.
+  clientsSecret: ""
 
 # -- Additional JVM options, such as -Xlog:gc.
 javaOpts: ""
@@ -97,7 +100,7 @@ service:
   # -- Separate TCP port for health checks and metrics; 0 disables it.
   managementPort: 0
   # -- With `ClusterIP`, only clients inside Kubernetes can connect. `LoadBalancer` or `NodePort` adds a second Service,
-  # …-external, which exposes only the lock port.
+  # …-external, which exposes the lock port and, with `tls.clientsSecret`, HTTPS.
   type: ClusterIP
   # -- Node port of the external Service; 0 selects a free port.
   nodePort: 0
@@ -211,6 +214,7 @@ networkPolicy:
   enabled: false
   # -- Peers allowed to reach the lock port, in the format of a NetworkPolicy's `from`. The default allows the release's
   # namespace, and an empty list allows nobody. External clients need an `ipBlock`.
+  # With `tls.clientsSecret`, they may also reach httpPort.
   lockFrom:
     - podSelector: {}
   # -- Peers allowed to reach managementPort, or httpPort if that is 0. With `serviceMonitor.enabled`, it defaults to

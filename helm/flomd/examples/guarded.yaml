@@ -1,4 +1,7 @@
 # Restricts locking, scraping and administration to specific peers, and protects the pod from eviction.
+tls:
+  issuer: locks-ca
+  clientsSecret: flomd-clients
 service:
   managementPort: 8081
 networkPolicy:

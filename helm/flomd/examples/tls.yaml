@@ -1,10 +1,4 @@
-# Requires TLS with client certificates. cert-manager creates the server's certificate with this issuer.
+# Encrypts both ports, and requires a token from the Secret flomd-clients. cert-manager creates the certificate.
 tls:
   issuer: locks-ca
-config:
-  flom:
-    access:
-      rules:
-        - allow principal=*.example.com
-        - allow principal=flomd
-        - deny
+  clientsSecret: flomd-clients

@@ -24,6 +24,7 @@ tokens.existingSecret: ''
 tls.existingSecret: ''
 tls.issuer: ''
 tls.issuerKind: Issuer
+tls.clientsSecret: ''
 javaOpts: ''
 discovery.mode: none
 discovery.multicastAddress: 239.255.0.1

@@ -3,6 +3,7 @@
 # LOCK_TLS holds the TLS options for flom, and HTTP_TOKEN the operator token, if the chart knows it.
 # A port is empty, and is skipped, if it uses TLS for which this pod has no certificate or client.
 set -eu
+export FLOM_TOKEN=${HTTP_TOKEN-}
 
 lock() {
     # shellcheck disable=SC2086

@@ -43,8 +43,14 @@
 {{- if include "flomd.tlsSecret" . -}}
 {{- $tls = dict "certificate" "/etc/flomd/tls/tls.crt" "private-key" "/etc/flomd/tls/tls.key" "ca-certificate" "/etc/flomd/tls/ca.crt" -}}
 {{- end -}}
+{{- $admin := dict -}}
+{{- if .Values.tls.clientsSecret -}}
+{{- if not $tls -}}{{- fail "tls.clientsSecret needs a certificate. Set tls.existingSecret or tls.issuer" -}}{{- end -}}
+{{- $tls = set (omit $tls "ca-certificate") "client-auth" "token" -}}
+{{- $_ := set $admin "clients-file" "/etc/flomd/clients/clients" -}}
+{{- end -}}
 {{- $flom := dict
-    "admin" (dict)
+    "admin" $admin
     "cluster" $cluster
     "daemon" $daemon
     "discovery" $discovery
@@ -142,7 +148,7 @@ Argument: (list $ "http") or (list $ "management").
 {{- define "flomd.scheme" -}}
 {{- $settings := dict -}}
 {{- include "flomd.flat" (dict "into" $settings "from" (first .).Values.config "at" "") -}}
-{{- $tls := false -}}
+{{- $tls := or (not (empty (first .).Values.tls.clientsSecret)) (eq (get $settings "flom.tls.clientauth" | toString) "token") -}}
 {{- range $prefix := ternary (list "server.ssl." "management.server.ssl.") (list "server.ssl.") (eq (last .) "management") -}}
   {{- range $name := list "bundle" "certificate" "keystore" -}}
     {{- $tls = or $tls (not (empty (get $settings (printf "%s%s" $prefix $name)))) -}}

@@ -51,6 +51,11 @@
   mountPath: /etc/flomd/tls
   readOnly: true
 {{- end }}
+{{- if .Values.tls.clientsSecret }}
+- name: clients
+  mountPath: /etc/flomd/clients
+  readOnly: true
+{{- end }}
 - name: tmp
   mountPath: /tmp
 {{- if .Values.cluster.enabled }}
@@ -75,6 +80,11 @@
 {{- end }}
 {{- with include "flomd.tlsSecret" . }}
 - name: tls
+  secret:
+    secretName: {{ . | quote }}
+{{- end }}
+{{- with .Values.tls.clientsSecret }}
+- name: clients
   secret:
     secretName: {{ . | quote }}
 {{- end }}

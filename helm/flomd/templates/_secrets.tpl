@@ -67,6 +67,8 @@ bundle, which flom cannot read, and empty without TLS.
 {{- include "flomd.flat" (dict "into" $settings "from" (include "flomd.config" . | fromYaml) "at" "") -}}
 {{- if get $settings "flom.tls.bundle" -}}
 bundle
+{{- else if .Values.tls.clientsSecret -}}
+--tls-ca-certificate=/etc/flomd/tls/ca.crt
 {{- else if get $settings "flom.tls.certificate" -}}
 {{- printf "--tls-certificate=%v --tls-private-key=%v --tls-ca-certificate=%v" (get $settings "flom.tls.certificate") (get $settings "flom.tls.privatekey") (get $settings "flom.tls.cacertificate") -}}
 {{- end -}}

@@ -46,6 +46,10 @@ spec:
       ports:
         - port: locks
           protocol: TCP
+        {{- if $.Values.tls.clientsSecret }}
+        - port: http
+          protocol: TCP
+        {{- end }}
     {{- end }}
     {{- $scrapeFrom := .Values.networkPolicy.scrapeFrom }}
     {{- if and .Values.serviceMonitor.enabled (not $scrapeFrom) }}

@@ -58,4 +58,10 @@ spec:
       {{- if gt (int .Values.service.nodePort) 0 }}
       nodePort: {{ .Values.service.nodePort }}
       {{- end }}
+    {{- if .Values.tls.clientsSecret }}
+    - name: http
+      port: {{ .Values.service.httpPort }}
+      targetPort: http
+      protocol: TCP
+    {{- end }}
 {{- end }}

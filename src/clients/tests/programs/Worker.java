@@ -25,6 +25,9 @@ public final class Worker {
                 Files.writeString(file, "done\n", StandardOpenOption.APPEND);
                 return;
             }
+            if (Files.exists(Path.of(file + ".exit"))) {
+                System.exit(0);
+            }
             try {
                 Thread.sleep(100);
             } catch (InterruptedException lost) {

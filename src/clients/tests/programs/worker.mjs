@@ -1,17 +1,21 @@
 // A job of FaultMatrixIT. It returns normally after a loss, so the library must cause the failing exit status.
-import { appendFileSync, existsSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client } from '../../node/src/index.js';
 
 const [name, file] = process.argv.slice(2);
 
-await new Client().withLock(name, { waitMs: 600_000 }, async ({ token, signal }) => {
+const { TOKEN_FILE } = process.env;
+const options = TOKEN_FILE ? { token: () => readFileSync(TOKEN_FILE, 'utf8') } : {};
+
+await new Client(undefined, options).withLock(name, { waitMs: 600_000 }, async ({ token, signal }) => {
   for (let step = 0; step < 9000 && !signal.aborted; step++) {
     appendFileSync(file, `${Date.now()} ${token}\n`);
     if (existsSync(`${file}.finish`)) {
       appendFileSync(file, 'done\n');
       return;
     }
+    if (existsSync(`${file}.exit`)) process.exit(0);
     await sleep(100);
   }
 });

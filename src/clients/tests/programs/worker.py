@@ -1,5 +1,6 @@
 """A job of FaultMatrixIT. It returns normally after a loss, so the library must cause the failing exit status."""
 
+import os
 import sys
 import time
 from pathlib import Path
@@ -7,7 +8,8 @@ from pathlib import Path
 import flomd
 
 name, file = sys.argv[1:]
-with flomd.Client().lock(name, wait=600) as lock, open(file, "a", buffering=1) as steps:
+token = Path(os.environ["TOKEN_FILE"]).read_text if "TOKEN_FILE" in os.environ else None
+with flomd.Client(token=token).lock(name, wait=600) as lock, open(file, "a", buffering=1) as steps:
     for _ in range(9000):
         now = int(time.time() * 1000)
         if not lock.is_held():
@@ -16,4 +18,6 @@ with flomd.Client().lock(name, wait=600) as lock, open(file, "a", buffering=1) a
         if Path(f"{file}.finish").exists():
             steps.write("done\n")
             break
+        if Path(f"{file}.exit").exists():
+            os._exit(0)
         time.sleep(0.1)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address null if unknown, or if the client is on this host
  * @param isUnix whether the client uses the Unix domain socket
- * @param principals names in the client's certificate; empty without one
+ * @param principals names in the client's certificate, or the name of its token; empty without either
  */
 public record AccessSubject(@Nullable InetAddress address, boolean isUnix, List<String> principals) {
     public AccessSubject {

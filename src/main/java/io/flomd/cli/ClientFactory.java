@@ -66,6 +66,7 @@ record ClientFactory(CommandSettings settings, CommandContext context, long pid,
                 .crashDetection(false)
                 .lease(settings.leaseMillis == 0 ? null : Duration.ofMillis(settings.leaseMillis))
                 .tls(settings.tls())
+                .clientToken(settings.clientToken())
                 .program(program)
                 .task(TaskName.within(
                         OuterCommand.waiting(pid, context.environment().get(ProcessTree.MARK_VARIABLE)), mark))

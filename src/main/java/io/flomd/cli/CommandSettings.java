@@ -2,6 +2,7 @@ package io.flomd.cli;
 
 import io.flomd.cli.Termination.KillMode;
 import io.flomd.client.ClientTls;
+import io.flomd.client.ClientToken;
 import io.flomd.client.ServerAddress;
 import io.flomd.flomconf.FlomConfKey;
 import io.flomd.resource.LockMode;
@@ -128,6 +129,16 @@ final class CommandSettings {
 
     boolean tlsCheckPeerId;
 
+    /** Null if a certificate of another host only causes a warning. */
+    @Nullable
+    Boolean tlsCheckHostName;
+
+    @Nullable
+    String tokenFile;
+
+    /** The value of FLOM_TOKEN, or an empty string. */
+    String token = "";
+
     /** A misspelled TLS key that was found in a configuration file, or null. */
     @Nullable
     String unknownTlsKey;
@@ -227,18 +238,55 @@ final class CommandSettings {
             return null;
         }
         TlsFiles files = new TlsFiles(Path.of(tlsCertificate), Path.of(tlsPrivateKey), Path.of(tlsCaCertificate));
-        return new ClientTls(files, tlsCheckPeerId, false);
+        return new ClientTls(files, tlsCheckPeerId, Boolean.TRUE.equals(tlsCheckHostName));
+    }
+
+    /**
+     * Returns the token for the lock port, or null. FLOM_TOKEN alone is not enough, because it may be meant for HTTP
+     * only.
+     */
+    @Nullable
+    ClientToken clientToken() {
+        if (tlsCertificate != null || tlsPrivateKey != null || unknownTlsKey != null || socketName != null) {
+            return null;
+        }
+        Path authority = tlsCaCertificate == null ? null : Path.of(tlsCaCertificate);
+        if (tokenFile != null) {
+            return ClientToken.ofFile(authority, Path.of(tokenFile));
+        }
+        return authority == null || token.isEmpty() ? null : ClientToken.of(authority, token);
+    }
+
+    private static void require(boolean holds, String otherwise) throws CommandFailure {
+        if (!holds) {
+            throw CommandFailure.error("Configuration is not valid, cannot go on!")
+                    .because(otherwise);
+        }
     }
 
     /** Rejects incomplete TLS settings, which would lead to an unencrypted connection. */
     private void checkTls() throws CommandFailure {
-        FlomConfKey missing =
-                FlomConfKey.missingTlsFile(unknownTlsKey != null, tlsCertificate, tlsPrivateKey, tlsCaCertificate);
+        if (clientToken() != null) {
+            require(unicastAddress != null, "a token is never sent to a discovered host; specify the server with -a");
+            require(
+                    !Boolean.FALSE.equals(tlsCheckHostName),
+                    "a token is sent only after the host name has been checked");
+            return;
+        }
+        require(tokenFile == null || tls() == null, "use either a client certificate or a token file");
+        FlomConfKey missing = FlomConfKey.missingTlsFile(
+                unknownTlsKey != null || Boolean.TRUE.equals(tlsCheckHostName),
+                tlsCertificate,
+                tlsPrivateKey,
+                tlsCaCertificate);
         if (missing != null) {
             throw CommandFailure.error("Configuration is not valid, cannot go on!")
                     .because(missing.label() + " is missing"
                             + (unknownTlsKey == null ? "" : ", and " + unknownTlsKey + " is not a known key")
-                            + "; set all of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or none of them");
+                            + "; set all of TlsCertificate, TlsPrivateKey and TlsCaCertificate, or none of them"
+                            + (tlsCertificate == null && tlsPrivateKey == null
+                                    ? "; with a token, set TokenFile or FLOM_TOKEN"
+                                    : ""));
         }
     }
 
@@ -343,7 +391,16 @@ final class CommandSettings {
             case TLS_PRIVATE_KEY -> quoted(tlsPrivateKey);
             case TLS_CA_CERTIFICATE -> quoted(tlsCaCertificate);
             case TLS_CHECK_PEER_ID -> flag(tlsCheckPeerId);
-            case NAME_HINT, SHOW_URL, ON_LOST, KILL_MODE, KILL_AFTER, RECONNECT_TIMEOUT, HEARTBEAT, LEASE -> null;
+            case NAME_HINT,
+                    SHOW_URL,
+                    ON_LOST,
+                    KILL_MODE,
+                    KILL_AFTER,
+                    RECONNECT_TIMEOUT,
+                    HEARTBEAT,
+                    LEASE,
+                    TLS_CHECK_HOST_NAME,
+                    TOKEN_FILE -> null;
         };
     }
 

@@ -1,6 +1,5 @@
 package io.flomd.cli;
 
-import io.flomd.client.ClientObserver;
 import io.flomd.client.LockRequest;
 import io.flomd.text.EscapedText;
 import java.io.FileOutputStream;
@@ -15,6 +14,8 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Bit 0x8 of the mask traces discovery and connections, and bit 0x80 traces every message. Other bits have no
  * effect.
  */
-final class CommandTrace implements ClientObserver {
+final class CommandTrace extends ServerContact {
     private static final int CLIENT = 0x8;
     private static final int MESSAGES = 0x80;
     private static final int AF_INET = 2;
@@ -33,11 +34,13 @@ final class CommandTrace implements ClientObserver {
     private final boolean verbose;
     private final boolean progress;
     private final Output output;
+    private final AtomicBoolean warnsOfHost;
     private final @Nullable OutputStream file;
 
     CommandTrace(CommandSettings settings, CommandContext context) {
         String word = context.environment().get("FLOM_TRACE_MASK");
         this.mask = word == null ? 0 : CInteger.leading(word);
+        this.warnsOfHost = new AtomicBoolean(settings.tlsCheckHostName == null);
         this.verbose = settings.verbose;
         this.progress = showsProgress(settings, context);
         this.output = context.output();
@@ -114,6 +117,15 @@ final class CommandTrace implements ClientObserver {
                 + (position == 0 ? "" : ", number " + position + " in the queue");
         // Print on another thread, because the connection's reader thread must not block if stderr is a full pipe.
         output.startErr(line);
+    }
+
+    @Override
+    public void onCertificateOfOtherHost(String host, List<String> names) {
+        if (warnsOfHost.getAndSet(false)) {
+            output.err(
+                    EscapedText.of("flom: warning: the certificate of " + host + " is for " + String.join(", ", names)
+                            + "; --tls-check-host-name=yes refuses such a server, and =no accepts it"));
+        }
     }
 
     @Override
@@ -197,6 +209,7 @@ final class CommandTrace implements ClientObserver {
 
     @Override
     public void onReceived(Object message) {
+        super.onReceived(message);
 
         if (seesMessages()) {
             trace(MESSAGES, "flom_msg_deserialize: deserialized message is |" + message + "|");

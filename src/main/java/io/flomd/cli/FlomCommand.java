@@ -186,12 +186,9 @@ public final class FlomCommand {
         printNameHints(settings);
         try (CancelOnShutdown cancellation = CancelOnShutdown.begin(context, launcher)) {
             String key;
-            ServerContact contact = new ServerContact(trace);
-            try (FlomClient client = clients(settings).open("flom", contact)) {
+            try (FlomClient client = clients(settings).open("flom", trace)) {
                 key = DetachedLock.leave(
-                        client,
-                        new LockRequester(client, settings, context, trace, contact).acquire(),
-                        settings.takeMillis);
+                        client, new LockRequester(client, settings, context, trace).acquire(), settings.takeMillis);
             } catch (FlomException e) {
                 throw CommandFailure.error("flom: --take=" + TimeWithUnit.of(settings.takeMillis) + ": "
                         + EscapedText.of(String.valueOf(e.getMessage())));
@@ -230,13 +227,12 @@ public final class FlomCommand {
                     .because("specify a lock and a command, for example: flom -r /backup -- ./backup. See flom --help");
         }
         printNameHints(settings);
-        ServerContact contact = new ServerContact(trace);
         UnlockedFallback fallback =
-                settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, contact) : null;
+                settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, trace) : null;
         try (CancelOnShutdown cancellation =
                         settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
-                FlomClient client = clients(settings).open(programOf(words), contact)) {
-            LockRequester requester = new LockRequester(client, settings, context, trace, contact);
+                FlomClient client = clients(settings).open(programOf(words), trace)) {
+            LockRequester requester = new LockRequester(client, settings, context, trace);
             HeldLock lock = fallback == null ? requester.acquire() : fallback.acquireIfPossible(requester);
             if (cancellation != null) {
                 cancellation.end();

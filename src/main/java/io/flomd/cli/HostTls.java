@@ -1,23 +1,43 @@
 package io.flomd.cli;
 
+import io.flomd.text.EscapedText;
+import io.flomd.tls.TlsFileException;
+import io.flomd.tls.TlsIdentity;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * TLS settings for HTTPS to a service on this host, which accept any certificate.
- *
- * <p>The service's certificate usually names its public host and comes from a private authority, so verification would
- * fail. The traffic never leaves this host, so skipping verification is no less safe than plain HTTP.
- */
+/** TLS settings for HTTPS requests to the service. */
 final class HostTls {
     private HostTls() {}
 
-    /** Returns an SSL context that verifies neither the issuer nor the host name of a certificate. */
+    /** Returns an SSL context that trusts the authorities in these files. */
+    static SSLContext trusting(List<String> files, boolean withDefaults) throws CommandFailure {
+        List<X509Certificate> authorities =
+                new ArrayList<>(withDefaults ? TlsIdentity.defaultAuthorities() : List.of());
+        try {
+            for (String file : files) {
+                authorities.addAll(TlsIdentity.authoritiesIn(Path.of(file)));
+            }
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, TlsIdentity.trusting(authorities).getTrustManagers(), null);
+            return context;
+        } catch (TlsFileException | GeneralSecurityException e) {
+            throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * Returns an SSL context that verifies nothing, for a service on this host, whose certificate usually names its
+     * public host. The traffic never leaves this host, so this is no less safe than plain HTTP.
+     */
     static SSLContext anyCertificate() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");

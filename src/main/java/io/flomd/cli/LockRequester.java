@@ -20,16 +20,11 @@ final class LockRequester {
     private final CommandTrace trace;
     private final ServiceHttp http;
 
-    LockRequester(
-            FlomClient client,
-            CommandSettings settings,
-            CommandContext context,
-            CommandTrace trace,
-            ServerContact contact) {
+    LockRequester(FlomClient client, CommandSettings settings, CommandContext context, CommandTrace trace) {
         this.client = client;
         this.settings = settings;
         this.failures = new RequestFailures(settings);
-        this.search = new ServerSearch(client, settings, context, contact);
+        this.search = new ServerSearch(client, settings, context, trace);
         this.http = new ServiceHttp(settings, context);
         this.trace = trace;
     }

@@ -246,11 +246,23 @@ final class Options {
             .text(Argument.FILE, "The client's private key (PEM)."));
     static final Option.Text TLS_CA_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-ca-certificate")
             .key(FlomConfKey.TLS_CA_CERTIFICATE)
-            .text(Argument.FILE, "The CA certificate (PEM)."));
+            .text(
+                    Argument.FILE,
+                    "The CA certificate (PEM). Without a client certificate, it needs a token file or FLOM_TOKEN."));
     static final Option.YesNo TLS_CHECK_PEER_ID = add(ofFlom(OptionGroup.NETWORK, "tls-check-peer-id")
             .key(FlomConfKey.TLS_CHECK_PEER_ID)
             .byDefault("no")
             .yesNo("Check that the certificate's common name matches the server's machine ID."));
+    static final Option.YesNo TLS_CHECK_HOST_NAME = add(
+            own(OptionGroup.NETWORK, "tls-check-host-name")
+                    .key(FlomConfKey.TLS_CHECK_HOST_NAME)
+                    .yesNo(
+                            "With a client certificate, refuse a server whose certificate is for another host. By default, flom only warns."));
+    static final Option.Text TOKEN_FILE = add(own(OptionGroup.NETWORK, "token-file")
+            .key(FlomConfKey.TOKEN_FILE)
+            .text(
+                    Argument.FILE,
+                    "The client's token, instead of a certificate. It enables TLS and checks the host name."));
 
     static final Option.Text CONFIG_FILE = add(ofFlom(OptionGroup.GENERAL, "config-file")
             .letter('c')

@@ -101,6 +101,7 @@ final class ServerSearch {
      */
     private boolean mayStartServer(FlomException why) {
         return settings.daemonLifespanMillis != 0
+                && settings.clientToken() == null
                 && contact != null
                 && !contact.hasDiscoveredPermanentServer()
                 && RetryPolicy.classify(why) == RetryPolicy.Failure.NO_SERVER;

@@ -7,10 +7,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -158,7 +162,9 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
     private Answer ask(String method, String path, String type, boolean asOperator) throws CommandFailure {
         String given = givenToken();
         StringBuilder unreachable = new StringBuilder();
-        for (ServiceUrl service : services()) {
+        Deque<ServiceUrl> services = new ArrayDeque<>(services());
+        while (!services.isEmpty()) {
+            ServiceUrl service = services.remove();
             String url = service + path.replaceFirst("[?].*", "");
             HttpCall call;
             String token = given;
@@ -183,7 +189,17 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
             try {
                 return new Answer(service, url, call.send(), token, tls);
             } catch (IOException e) {
-                throw failure(url + " did not respond: " + ServiceUrl.reason(e));
+                if (!service.text().startsWith("http://" + LOOPBACK + ":") || !(e instanceof SocketException)) {
+                    throw failure(url + " did not respond: " + ServiceUrl.reason(e));
+                }
+                // An HTTPS port closes the connection without reading the request.
+                unreachable
+                        .append(unreachable.isEmpty() ? "" : ", and ")
+                        .append(url + " did not respond: " + ServiceUrl.reason(e));
+                services.addFirst(new ServiceUrl(service.text().replaceFirst("http", "https")));
+                if (!method.equals("GET")) {
+                    services.removeIf(other -> !other.text().startsWith("https:"));
+                }
             }
         }
         throw failure(unreachable.toString());
@@ -193,12 +209,26 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         // If the user supplied the token, verify the certificate even for a local address. The address may be forwarded
         // to a remote service, and the token would then leave this host.
         boolean isHere = service.text().startsWith("https:") && givenToken() == null && service.localAddress() != null;
-        return isHere ? HostTls.anyCertificate() : null;
+        if (isHere) {
+            return HostTls.anyCertificate();
+        }
+        List<String> files = Stream.of(
+                        settings.tlsCaCertificate, context.environment().get("FLOM_CA_FILE"))
+                .filter(file -> file != null && !file.isEmpty())
+                .toList();
+        // A URL that the user has named may lead to a proxy with a public certificate.
+        return files.isEmpty() || !service.text().startsWith("https:")
+                ? null
+                : HostTls.trusting(files, namedUrl() != null);
+    }
+
+    private @Nullable String namedUrl() {
+        return settings.showUrl == null ? context.environment().get(URL_VARIABLE) : settings.showUrl;
     }
 
     /** Returns the possible addresses of the service, in the order in which they are tried. */
     List<ServiceUrl> services() throws CommandFailure {
-        String named = settings.showUrl == null ? context.environment().get(URL_VARIABLE) : settings.showUrl;
+        String named = namedUrl();
         Set<String> urls = new LinkedHashSet<>();
         if (named != null) {
             urls.addAll(List.of(named.split(",(?=https?://)", -1)));
@@ -233,14 +263,14 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
                 : List.of(settings.unicastAddress);
     }
 
-    private static String atDefaultPort(String host) {
-        return "http://" + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + DEFAULT_PORT;
+    private String atDefaultPort(String host) {
+        boolean usesTls = (settings.tlsCaCertificate != null || settings.tokenFile != null) && !host.equals(LOOPBACK);
+        return (usesTls ? "https://" : "http://") + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
+                + DEFAULT_PORT;
     }
 
     private @Nullable String givenToken() throws CommandFailure {
-        String token = context.environment().getOrDefault(TOKEN_VARIABLE, "");
-        // A token that the shell reads from a file may begin with a byte order mark.
-        token = (token.startsWith("\uFEFF") ? token.substring(1) : token).strip();
+        String token = settings.token;
         if (token.isEmpty()) {
             return null;
         }

@@ -142,6 +142,10 @@ abstract class SettingValues {
         settings.tlsPrivateKey = file(TLS_PRIVATE_KEY, settings.tlsPrivateKey);
         settings.tlsCaCertificate = file(TLS_CA_CERTIFICATE, settings.tlsCaCertificate);
         settings.tlsCheckPeerId = yesNo(TLS_CHECK_PEER_ID, settings.tlsCheckPeerId);
+        settings.tokenFile = file(Options.TOKEN_FILE, settings.tokenFile);
+        if (has(Options.TLS_CHECK_HOST_NAME)) {
+            settings.tlsCheckHostName = yesNo(Options.TLS_CHECK_HOST_NAME, false);
+        }
     }
 
     private void monitor() throws CommandFailure {

@@ -38,6 +38,11 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
             apply(Path.of(given));
         }
         new OptionValues(settings, context.output()).apply();
+        // A token that the shell reads from a file may begin with a byte order mark.
+        settings.token = context.environment()
+                .getOrDefault(ServiceHttp.TOKEN_VARIABLE, "")
+                .replace("\uFEFF", "")
+                .strip();
         String under = context.environment().getOrDefault(UNDER_VARIABLE, "");
         if (settings.underKey == null && !under.isBlank()) {
             if (DetachedLock.isKey(under)) {

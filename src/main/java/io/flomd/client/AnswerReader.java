@@ -5,7 +5,9 @@ import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;
 import io.flomd.wire.ReturnCode;
+import io.flomd.wire.TokenLines;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 
 /** The read loop of a {@link Connection}: decodes the server's messages until the connection closes. */
 final class AnswerReader {
@@ -29,6 +31,14 @@ final class AnswerReader {
         ReturnCode readFailure = transport.peer() == null ? ReturnCode.RECV_ERROR : ReturnCode.SSL_READ_ERROR;
         try {
             int length = transport.read(buffer);
+            if (length > 0
+                    && transport.peer() != null
+                    && new String(buffer, 0, length, StandardCharsets.ISO_8859_1).startsWith(TokenLines.DENIED)) {
+                return new ConnectionEnd(
+                        Kind.PROTOCOL_ERROR,
+                        readFailure,
+                        server + " requires a token, or a certificate that it trusts");
+            }
             boolean isTls = length > 0 && buffer[0] == TLS_ALERT;
             while (length >= 0 && !isTls) {
                 reader.raiseLimit(connection.hasSentCompound() ? MAX_COMPOUND_ANSWER_BYTES : MAX_ANSWER_BYTES);

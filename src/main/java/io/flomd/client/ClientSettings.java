@@ -41,7 +41,8 @@ public record ClientSettings(
         @Nullable String process,
         @Nullable String task,
         Duration tryTimeout,
-        boolean crashDetection) {
+        boolean crashDetection,
+        @Nullable ClientToken clientToken) {
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration HEARTBEAT = Duration.ofSeconds(20);
@@ -60,6 +61,12 @@ public record ClientSettings(
         positive("close timeout", closeTimeout);
         positive("node timeout", nodeTimeout);
         positive("try timeout", tryTimeout);
+        if (clientToken != null && tls != null) {
+            throw new IllegalArgumentException("a client has either a certificate or a token, not both");
+        }
+        if (clientToken != null && server instanceof ServerAddress.Multicast) {
+            throw new IllegalArgumentException("a token is never sent to a discovered host; specify the server's name");
+        }
         if (reconnectTimeout.isNegative()) {
             throw new IllegalArgumentException("reconnect timeout " + reconnectTimeout + " is negative");
         }
@@ -120,7 +127,8 @@ public record ClientSettings(
                 process,
                 task,
                 tryTimeout,
-                true);
+                true,
+                null);
     }
 
     /** Creates settings with the default {@linkplain Builder#tryTimeout try timeout}. Prefer {@link #builder}. */
@@ -272,6 +280,7 @@ public record ClientSettings(
         private Duration closeTimeout = Duration.ofSeconds(1);
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
         private boolean crashDetection = true;
+        private @Nullable ClientToken clientToken;
         private int maxLocksPerConnection = MAX_LOCKS_PER_CONNECTION;
         private @Nullable String peerId = MachineId.read();
         private boolean tokenWanted = true;
@@ -428,6 +437,15 @@ public record ClientSettings(
         }
 
         /**
+         * Sets the credentials for a server that requires tokens, as an alternative to {@link #tls}. The default is
+         * none.
+         */
+        public Builder clientToken(@Nullable ClientToken credentials) {
+            clientToken = credentials;
+            return this;
+        }
+
+        /**
          * Sets the machine id that is sent with each request, or null to send none. The default is the id of this host.
          */
         public Builder peerId(@Nullable String id) {
@@ -514,7 +532,8 @@ public record ClientSettings(
                     program == null ? null : ClientProcess.running(program),
                     task,
                     tryTimeout,
-                    crashDetection);
+                    crashDetection,
+                    clientToken);
         }
     }
 }

@@ -40,8 +40,8 @@ final class Connector {
     Connector(ClientSettings settings, ClientObserver observer) {
         this.settings = settings;
         this.observer = observer;
-        ClientTls wanted = settings.tls();
-        this.tls = wanted == null ? null : new TlsHandshake(wanted, observer);
+        this.tls =
+                settings.tls() == null && settings.clientToken() == null ? null : new TlsHandshake(settings, observer);
     }
 
     /**
@@ -114,6 +114,7 @@ final class Connector {
         List<String> failures = new ArrayList<>();
         FlomException last = null;
         int first = lastNode;
+        boolean allRefused = true;
         for (int i = 0; i < nodes.size(); i++) {
             int number = (first + i) % nodes.size();
             ServerAddress.Tcp node = nodes.get(number);
@@ -123,8 +124,13 @@ final class Connector {
                 return new Reached(reached.transport(), reached.addressCount() + i);
             } catch (FlomException e) {
                 failures.add(e.getMessage());
+                allRefused &=
+                        e.code() == ReturnCode.INVALID_OPTION || e.code() == ReturnCode.SSL_GET_VERIFY_RESULT_ERROR;
                 last = e;
             }
+        }
+        if (last != null && allRefused) {
+            throw new FlomException(last.code(), String.join("; ", failures), last);
         }
         throw new ServerUnavailableException(String.join("; ", failures), last);
     }
@@ -152,7 +158,8 @@ final class Connector {
             try {
                 return new Reached(openAddress(host, address, limit, connectAttempt), others + addresses.size());
             } catch (IOException | FlomException e) {
-                last = e;
+                // A server that refuses this client says more than an address without a server.
+                last = last instanceof FlomException ? last : e;
             }
         }
         if (last instanceof FlomException tlsFailure) {

@@ -5,26 +5,35 @@ import io.flomd.tls.TlsFileException;
 import io.flomd.tls.TlsIdentity;
 import io.flomd.wire.ReturnCode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Performs the client's TLS handshake on TCP connections. Thread-safe. */
 final class TlsHandshake {
-    private final ClientTls settings;
+    private final ClientSettings settings;
+    private final boolean checksHostName;
     private final ClientObserver observer;
     /** The certificates and key that were last loaded successfully. */
-    private volatile @Nullable TlsIdentity lastGood;
+    private volatile @Nullable Material lastGood;
 
-    TlsHandshake(ClientTls settings, ClientObserver observer) {
+    private record Material(@Nullable KeyManagerFactory keys, TrustManagerFactory trust) {}
+
+    TlsHandshake(ClientSettings settings, ClientObserver observer) {
+        this.checksHostName = settings.tls() == null || settings.tls().checkHostName();
         this.settings = settings;
         this.observer = observer;
     }
@@ -37,34 +46,43 @@ final class TlsHandshake {
      */
     TcpTransport over(TcpTransport tcp, String host, Duration limit) {
         try (Watchdog watchdog = new Watchdog(limit, tcp::close)) {
-            TlsIdentity identity = identity();
-            ServerTrust trust = new ServerTrust(identity.trustManagers());
+            Material identity = identity();
+            ServerTrust trust = new ServerTrust(identity.trust);
             try {
                 SSLSocket socket = socket(tcp, host, identity, trust);
                 socket.startHandshake();
-                return tcp.with(socket, peer(tcp.server(), socket));
+                PeerNames names = peer(tcp.server(), socket);
+                TcpTransport secured = tcp.with(socket, names);
+                reportOtherHost(names, host, socket.getInetAddress());
+                if (settings.clientToken() != null) {
+                    settings.clientToken().presentTo(secured);
+                }
+                return secured;
             } catch (IOException e) {
                 throw watchdog.hasExpired() ? late(tcp.server(), e, limit) : failure(tcp.server(), e, trust);
             }
         } catch (RuntimeException | Error e) {
             tcp.close();
+            observer.onHandshakeFailed(tcp.server());
             throw e;
         }
     }
 
-    private SSLSocket socket(TcpTransport tcp, String host, TlsIdentity identity, ServerTrust trust)
-            throws IOException {
+    private SSLSocket socket(TcpTransport tcp, String host, Material identity, ServerTrust trust) throws IOException {
         try {
             // A new context for each connection prevents session resumption, which would hide an expired certificate.
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(identity.keyManagers().getKeyManagers(), new TrustManager[] {trust}, null);
+            context.init(
+                    identity.keys == null ? new KeyManager[0] : identity.keys.getKeyManagers(),
+                    new TrustManager[] {trust},
+                    null);
             SSLSocket socket = (SSLSocket) context.getSocketFactory()
 
                     // A TLS error must not close the socket, because an orderly close would look like a crash.
                     .createSocket(tcp.socket(), host, tcp.socket().getPort(), false);
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setProtocols(TlsIdentity.PROTOCOLS.toArray(new String[0]));
-            if (settings.checkHostName()) {
+            if (checksHostName) {
                 parameters.setEndpointIdentificationAlgorithm("HTTPS");
             } else {
                 // Send no server name (SNI), like the original FLoM client.
@@ -81,18 +99,37 @@ final class TlsHandshake {
      * Loads the files. If they cannot be used, for example while they are being replaced, returns the certificates and
      * key that were last loaded successfully.
      */
-    private TlsIdentity identity() {
+    private Material identity() {
         try {
-            TlsIdentity identity = TlsIdentity.load(settings.files());
+            Material identity = load();
             lastGood = identity;
             return identity;
         } catch (TlsFileException e) {
-            TlsIdentity known = lastGood;
+            Material known = lastGood;
             if (known == null) {
                 throw new FlomException(codeOf(e.role()), String.valueOf(e.getMessage()), e);
             }
             observer.onTlsFilesUnusable(String.valueOf(e.getMessage()));
             return known;
+        }
+    }
+
+    private Material load() throws TlsFileException {
+        if (settings.tls() != null) {
+            TlsIdentity identity = TlsIdentity.load(settings.tls().files());
+            return new Material(identity.keyManagers(), identity.trustManagers());
+        }
+        Path file = Objects.requireNonNull(settings.clientToken()).caCertificate();
+        return new Material(
+                null,
+                TlsIdentity.trusting(
+                        file == null ? TlsIdentity.defaultAuthorities() : TlsIdentity.authoritiesIn(file)));
+    }
+
+    private void reportOtherHost(PeerNames names, String host, InetAddress address) {
+        boolean isNamed = !address.isLoopbackAddress() && !(settings.server() instanceof ServerAddress.Multicast);
+        if (!checksHostName && isNamed && names.isForOtherHosts(host, address.getHostAddress())) {
+            observer.onCertificateOfOtherHost(host, names.alternativeNames());
         }
     }
 

@@ -178,6 +178,11 @@ final class ClusterNode implements AutoCloseable {
                 meters,
                 Clock.systemUTC(),
                 (before, next) -> {
+                    next.requireAuthorities();
+                    if (next.options().isSpecified()) {
+                        throw new IllegalArgumentException(
+                                "its options would have no effect between nodes; use a bundle without options");
+                    }
                     KeyManager[] keys = next.keys().getKeyManagers();
                     TrustManager[] trust = next.trust().getTrustManagers();
                     if (before == null) {

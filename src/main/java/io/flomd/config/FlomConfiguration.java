@@ -1,6 +1,8 @@
 package io.flomd.config;
 
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
@@ -30,4 +32,13 @@ import org.springframework.context.annotation.Import;
     HttpConfiguration.class,
     EffectiveFlomConf.class
 })
-public class FlomConfiguration {}
+public class FlomConfiguration {
+    /**
+     * Exempts all beans from lazy initialization, because nothing would ever ask for guards such as the deadlock
+     * detector.
+     */
+    @Bean
+    static LazyInitializationExcludeFilter eagerBeans() {
+        return (name, definition, type) -> true;
+    }
+}

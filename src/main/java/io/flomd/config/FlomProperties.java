@@ -201,6 +201,8 @@ public final class FlomProperties {
      * @param readerTokenFile File that contains the reader token.
      * @param clientToken Bearer token that lets remote clients take locks over HTTP and view their own locks.
      * @param clientTokenFile File that contains the client token.
+     * @param clientsFile File with the name and the token of a client on each line. These tokens are valid on both
+     *     ports.
      * @param operatorToken Bearer token that lets remote clients release any lock and close any session.
      * @param operatorTokenFile File that contains the operator token.
      * @param tokenDirectory Directory in which the server stores a generated operator token at startup. The flom
@@ -222,6 +224,8 @@ public final class FlomProperties {
             @DefaultValue("") @AllowedText(TextRule.FILE) String readerTokenFile,
             @DefaultValue("") @AllowedText(TextRule.TOKEN) String clientToken,
             @DefaultValue("") @AllowedText(TextRule.FILE) String clientTokenFile,
+
+            @DefaultValue("") @AllowedText(TextRule.FILE) String clientsFile,
             @DefaultValue("") @AllowedText(TextRule.TOKEN) String operatorToken,
             @DefaultValue("") @AllowedText(TextRule.FILE) String operatorTokenFile,
 

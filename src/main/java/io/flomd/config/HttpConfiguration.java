@@ -24,6 +24,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.server.Drain;
 import io.flomd.server.EventLoops;
 import io.flomd.server.SocketTransport;
+import io.flomd.text.EscapedText;
 import io.flomd.web.ApiMeters;
 import io.flomd.web.BrowserSecurityFilter;
 import io.flomd.web.HttpConnectionLimiter;
@@ -34,10 +35,12 @@ import io.flomd.web.ThrottledExecutor;
 import io.flomd.web.credential.CredentialFilter;
 import io.flomd.web.credential.LocalOperatorToken;
 import io.flomd.web.credential.LoopbackTrust;
+import io.flomd.web.credential.NamedClients;
 import io.flomd.web.credential.Role;
 import io.flomd.web.credential.RoleFilter;
 import io.flomd.web.credential.TokenGuessLimiter;
 import io.flomd.web.credential.Tokens;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -53,6 +56,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.reactor.netty.NettyServerCustomizer;
 import org.springframework.context.annotation.Bean;
@@ -80,8 +85,7 @@ import reactor.netty.resources.LoopResources;
     JournalReader.class,
     LocksEndpoint.class,
     MalformedRequestFilter.class,
-    PendingRevocations.class,
-    RoleFilter.class
+    PendingRevocations.class
 })
 class HttpConfiguration {
     /**
@@ -164,9 +168,16 @@ class HttpConfiguration {
 
     @Bean
     BrowserSecurityFilter browserSecurityFilter(
-            FlomProperties.Http http, ClusterProperties cluster, ApiMeters listener) {
+            FlomProperties.Http http,
+            ClusterProperties cluster,
+            TlsProperties tls,
+            @Nullable ReloadingTls<SslContext> certificate,
+            ApiMeters listener) {
         List<String> names = new ArrayList<>(http.allowedHosts());
         names.add(hostName());
+        if (certificate != null && tls.needsToken()) {
+            names.addAll(certificate.names().alternativeNames());
+        }
         names.removeIf(String::isEmpty);
         if (cluster.isOn()) {
             names.add(cluster.own().host());
@@ -229,13 +240,39 @@ class HttpConfiguration {
     }
 
     @Bean
-    Tokens tokens(FlomProperties.Admin admin, LocalOperatorToken localOperatorToken) {
+    RoleFilter roleFilter(ManagementPath path, ObjectProvider<WebEndpointsSupplier> exposed, ApiMeters listener) {
+        return new RoleFilter(
+                path,
+                exposed.stream()
+                        .flatMap(all -> all.getEndpoints().stream())
+                        .map(endpoint -> new RoleFilter.Endpoint(
+                                endpoint.getEndpointId().toLowerCaseString(),
+                                endpoint.getRootPath(),
+                                endpoint.getOperations().stream()
+                                        .anyMatch(operation -> operation.getType() != OperationType.READ)))
+                        .toList(),
+                listener);
+    }
+
+    @Bean
+    @Nullable
+    NamedClients namedClients(FlomProperties.Admin admin) {
+        try {
+            return admin.clientsFile().isEmpty() ? null : new NamedClients(Path.of(admin.clientsFile()));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(
+                    EscapedText.of("flom.admin.clients-file = " + admin.clientsFile() + ": " + e.getMessage()), e);
+        }
+    }
+
+    @Bean
+    Tokens tokens(FlomProperties.Admin admin, @Nullable NamedClients clients, LocalOperatorToken localOperatorToken) {
         List<Tokens.Source> sources = new ArrayList<>();
         sources.add(Tokens.Source.ofHost(localOperatorToken));
         add(sources, Role.OPERATOR, admin.operatorToken(), admin.operatorTokenFile());
         add(sources, Role.CLIENT, admin.clientToken(), admin.clientTokenFile());
         add(sources, Role.READER, admin.readerToken(), admin.readerTokenFile());
-        Tokens tokens = new Tokens(sources);
+        Tokens tokens = new Tokens(sources, clients);
         tokens.reload();
         return tokens;
     }

@@ -22,6 +22,7 @@ import io.flomd.server.Drain;
 import io.flomd.server.FlomServer;
 import io.flomd.server.IdleShutdown;
 import io.flomd.server.ServerSettings;
+import io.flomd.web.credential.CredentialFilter;
 import io.flomd.wire.TableIdentity;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
@@ -40,11 +41,15 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.web.server.WebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 @Configuration(proxyBeanMethods = false)
 @Import(ConnectionMeters.class)
@@ -56,6 +61,13 @@ class ListenerConfiguration {
         return tls.isOn() ? serverTls(tls, bundles, meters, Clock.systemUTC()) : null;
     }
 
+    /** Makes the certificate's bundle available before the HTTP server looks for it. */
+    @Bean
+    @DependsOn("serverTls")
+    WebServerFactoryCustomizer<WebServerFactory> httpTls(Environment environment, SslBundles bundles) {
+        return factory -> ServerTls.checkHttp(environment, bundles);
+    }
+
     static ReloadingTls<SslContext> serverTls(TlsProperties tls, SslBundles bundles, Meters meters, Clock clock) {
         return new ReloadingTls<>(
                 ReloadingTls.Use.CLIENTS,
@@ -65,7 +77,11 @@ class ListenerConfiguration {
                 tls.reloadInterval(),
                 meters,
                 clock,
-                (before, next) -> ServerSettings.Tls.of(next.keys(), next.trust(), tls.needsClientCertificate()));
+                (before, next) -> {
+                    SslContext context = ServerTls.contextOf(tls, next);
+                    ServerTls.shareWithHttp(tls, next, bundles);
+                    return context;
+                });
     }
 
     @Bean
@@ -76,6 +92,7 @@ class ListenerConfiguration {
             EffectiveLimits limits,
             TlsProperties tls,
             FlomProperties.Lease leases,
+            ObjectProvider<CredentialFilter> credentials,
             @Nullable ReloadingTls<SslContext> certificate) {
         return new ServerSettings(
                 daemon.unicastAddress(),
@@ -91,7 +108,16 @@ class ListenerConfiguration {
                 limits.maxPendingAnswerBytesTotal(),
                 new ServerSettings.Keepalive(
                         network.tcpKeepaliveTime(), network.tcpKeepaliveIntvl(), network.tcpKeepaliveProbes()),
-                certificate == null ? null : new ServerSettings.Tls(certificate::context, tls.checkPeerId(), true),
+                certificate == null
+                        ? null
+                        : new ServerSettings.Tls(
+                                certificate::context,
+                                tls.checkPeerId(),
+                                true,
+                                tls.needsClientCertificate()
+                                        ? null
+                                        : new ServerSettings.Tokens(
+                                                credentials.getObject()::identifyClient, tls.needsToken())),
                 new ServerSettings.PerSource(
                         server.maxConnectionsPerSource(),
                         server.maxHandshakesPerSource(),

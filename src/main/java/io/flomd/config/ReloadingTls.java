@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslOptions;
 
 /**
  * Holds a TLS context, and rebuilds it when the certificate's files or SSL bundle change. Existing connections keep
@@ -86,22 +88,48 @@ final class ReloadingTls<T> implements AutoCloseable {
         }
     }
 
-    /** A certificate with its private key, and the trusted certificate authorities. */
-    record Identity(KeyManagerFactory keys, TrustManagerFactory trust, PeerNames names, Instant expiry) {
+    /**
+     * A certificate with its private key, and the trusted certificate authorities.
+     *
+     * @param hasAuthorities false if the operator has named none, in which case no peer may be trusted
+     */
+    record Identity(
+            KeyManagerFactory keys,
+            TrustManagerFactory trust,
+            PeerNames names,
+            Instant expiry,
+            boolean hasAuthorities,
+            SslOptions options) {
+        void requireAuthorities() {
+            if (!hasAuthorities) {
+                throw new IllegalArgumentException(
+                        "the bundle has no truststore, so certificates of all public authorities would be accepted; add a truststore with your authority");
+            }
+        }
+
         private static Identity of(TlsIdentity files) {
-            return new Identity(files.keyManagers(), files.trustManagers(), files.names(), files.expiry());
+            return new Identity(
+                    files.keyManagers(),
+                    files.trustManagers(),
+                    files.names(),
+                    files.expiry(),
+                    !files.authorities().isEmpty(),
+                    SslOptions.NONE);
         }
 
         private static Identity of(SslBundle bundle) throws KeyStoreException {
             KeyStore store = bundle.getStores().getKeyStore();
             if (store != null) {
-                for (String alias : Collections.list(store.aliases())) {
+                String chosen = bundle.getKey().getAlias();
+                for (String alias : chosen == null ? Collections.list(store.aliases()) : List.of(chosen)) {
                     if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate certificate) {
                         return new Identity(
                                 bundle.getManagers().getKeyManagerFactory(),
                                 bundle.getManagers().getTrustManagerFactory(),
                                 PeerNames.of(certificate),
-                                certificate.getNotAfter().toInstant());
+                                certificate.getNotAfter().toInstant(),
+                                bundle.getStores().getTrustStore() != null,
+                                bundle.getOptions());
                     }
                 }
             }
@@ -172,7 +200,10 @@ final class ReloadingTls<T> implements AutoCloseable {
     }
 
     private Identity read() throws TlsFileException, KeyStoreException {
-        return files == null ? Identity.of(bundles.getBundle(bundle)) : Identity.of(TlsIdentity.load(files));
+        return files == null
+                ? Identity.of(bundles.getBundle(bundle))
+                : Identity.of(TlsIdentity.load(
+                        files, !files.caCertificate().toString().isEmpty()));
     }
 
     /** Returns a fingerprint, which stays equal for as long as the bundle or the files are unchanged. */

@@ -15,6 +15,7 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.web.util.UriComponentsBuilder;
 
@@ -63,6 +64,7 @@ record StartReport(
 
     @EventListener
     void onReady(ApplicationReadyEvent event) {
+        reportSettings(event.getApplicationContext().getEnvironment());
         effective.log();
         reportIgnored(event.getArgs());
         reportLimits();
@@ -90,8 +92,22 @@ record StartReport(
         }
     }
 
+    private void reportSettings(ConfigurableEnvironment environment) {
+        SettingsLocations.readBy(environment).forEach(file -> LOG.info("read settings from {}", file));
+        if (environment.getProperty("spring.main.lazy-initialization", Boolean.class, false)) {
+            LOG.warn(
+                    "spring.main.lazy-initialization has no effect, because it would turn off deadlock detection and meters");
+        }
+        if (!environment.getProperty("spring.main.register-shutdown-hook", Boolean.class, true)) {
+            LOG.warn("with spring.main.register-shutdown-hook = false, a signal stops the server without a drain");
+        }
+        if (tls.needsToken() && !environment.getProperty("server.ssl.enabled", Boolean.class, true)) {
+            LOG.warn("with server.ssl.enabled = false, HTTP clients send their tokens in plain text");
+        }
+    }
+
     private boolean authenticatesClients() {
-        return tls.isOn() && tls.needsClientCertificate();
+        return tls.isOn() && (tls.needsClientCertificate() || tls.needsToken());
     }
 
     private void reportOpenPort(InetSocketAddress address) {
@@ -112,9 +128,9 @@ record StartReport(
 
     private void reportRules() {
         List<String> certificateRules = access.read().needingCertificates();
-        if (!certificateRules.isEmpty() && !authenticatesClients()) {
+        if (!certificateRules.isEmpty() && !tls.isOn()) {
             LOG.warn(
-                    "flom.access.rules[{}] with principal= cannot match any client: this server does not request client certificates (flom.tls)",
+                    "flom.access.rules[{}] with principal= matches only HTTP clients with a token; to identify clients of the lock port too, enable TLS (flom.tls)",
                     String.join(", ", certificateRules));
         }
         if (access.dryRun()) {

@@ -33,7 +33,7 @@ enum TextRule {
     /** See {@link io.flomd.web.credential.LocalOperatorToken}. */
     TOKEN_FOLDER("auto, empty (no local token), or the path of a directory", TextRule::isPath),
     BUNDLE("empty (none), or the name of a bundle under spring.ssl.bundle", text -> text.equals(text.strip())),
-    CLIENT_AUTH("need or none", text -> text.equals("need") || text.equals("none")),
+    CLIENT_AUTH("need, token or none", text -> text.matches("need|token|none")),
     TRANSPORT("epoll or io_uring", text -> text.equals("epoll") || text.equals("io_uring")),
     DEADLOCKS("end, report or ignore", text -> text.matches("end|report|ignore")),
     /**

@@ -18,7 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param caCertificate PEM file with the certificate authorities trusted to sign client certificates.
  * @param checkPeerId Whether a client's machine ID must match the common name in its certificate.
  * @param bundle Spring SSL bundle to use instead of the three PEM files.
- * @param clientAuth Whether clients must present a certificate: "need" or "none".
+ * @param clientAuth What clients must present: "need" (a certificate), "token" or "none". With "token", HTTP uses TLS
+ *     too.
  * @param reloadInterval Interval at which the server checks the three PEM files for changes. Changes apply to new
  *     connections.
  */
@@ -43,10 +44,14 @@ public record TlsProperties(
         return clientAuth.equals("need");
     }
 
-    /** Returns the certificate, key and CA files, or null unless all three are set. */
+    boolean needsToken() {
+        return clientAuth.equals("token");
+    }
+
+    /** Returns the files, or null if one is missing. With tokens, the path of the authority may be empty. */
     @Nullable
     TlsFiles files() {
-        return certificate.isEmpty() || privateKey.isEmpty() || caCertificate.isEmpty()
+        return certificate.isEmpty() || privateKey.isEmpty() || (caCertificate.isEmpty() && !needsToken())
                 ? null
                 : new TlsFiles(Path.of(certificate), Path.of(privateKey), Path.of(caCertificate));
     }
@@ -57,6 +62,10 @@ public record TlsProperties(
      * @throws StartException if they contradict each other
      */
     void check() {
+        if (needsToken() && !isOn()) {
+            throw new StartException(
+                    "flom.tls.client-auth = token requires TLS; set flom.tls.certificate and private-key, or bundle");
+        }
         boolean any = !certificate.isEmpty() || !privateKey.isEmpty() || !caCertificate.isEmpty();
         if (any && files() == null) {
             throw new StartException("flom.tls: "

@@ -51,7 +51,11 @@ public enum FlomConfKey {
     /** A flomd extension: the milliseconds between heartbeats to the server. */
     HEARTBEAT("Network", "Heartbeat", NumberRule.NOT_NEGATIVE),
     /** A flomd extension: the time to live of the command's lease, in milliseconds. */
-    LEASE("Resource", "Lease", NumberRule.NOT_NEGATIVE);
+    LEASE("Resource", "Lease", NumberRule.NOT_NEGATIVE),
+    /** A flomd extension: whether flom refuses a server whose certificate is for another host. */
+    TLS_CHECK_HOST_NAME("TLS", "TlsCheckHostName", Kind.YES_NO),
+    /** A flomd extension: the file with the client's token. */
+    TOKEN_FILE("TLS", "TokenFile", Kind.TEXT);
 
     private static final FlomConfKey[] ALL = values();
 

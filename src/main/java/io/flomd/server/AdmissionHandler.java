@@ -22,6 +22,7 @@ import java.nio.channels.ClosedChannelException;
 import java.security.cert.Certificate;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,7 +127,7 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
             SessionInfo info = sessionInfo(ctx.channel());
             if (handshake.isSuccess()) {
                 SslHandler handler = ctx.pipeline().get(SslHandler.class);
-                admit(ctx, info, identity(tls, handler), answers(tls, handler));
+                identify(ctx, info, tls, handler);
             } else {
                 if (handshake.cause() instanceof NotSslRecordException) {
                     sendAlert(ctx);
@@ -149,6 +150,21 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         ChannelHandlerContext tls = ctx.pipeline().context(SslHandler.class);
         if (tls != null) {
             tls.writeAndFlush(Unpooled.wrappedBuffer(NOT_TLS_ALERT));
+        }
+    }
+
+    private void identify(ChannelHandlerContext ctx, SessionInfo info, ServerSettings.Tls tls, SslHandler handler) {
+        ClientIdentity ofCertificate = identity(tls, handler);
+        Consumer<ClientIdentity> admit = identity -> admit(ctx, info, identity, answers(tls, handler));
+        if (tls.tokens() == null || ofCertificate.names() != null) {
+            admit.accept(ofCertificate);
+        } else {
+            ctx.pipeline()
+                    .addBefore(
+                            ctx.name(),
+                            "token",
+                            new TokenGate(tls.tokens(), admit, why -> reject(ctx, info, Rejection.TOKEN, why)));
+            ctx.read();
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verified identity of a client.
  *
- * @param names names in the client's certificate; null if the client has no certificate
+ * @param names names in the client's certificate, or the name of its token; null if it has neither
  * @param boundToMachine whether the machine id in the client's messages must equal the common name of its certificate
  */
 record ClientIdentity(@Nullable PeerNames names, boolean boundToMachine) {

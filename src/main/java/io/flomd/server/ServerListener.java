@@ -18,6 +18,8 @@ public interface ServerListener {
         NOT_ACCEPTED,
         NOT_READY,
         DRAINING,
+        /** The client sent a wrong token, or none although it needs one. */
+        TOKEN,
         /**
          * The TLS handshake failed, because the client sent no certificate, sent an untrusted certificate, or did not
          * use TLS.

@@ -6,7 +6,11 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
@@ -57,24 +61,44 @@ public record ServerSettings(
      * @param checkPeerId whether a client's machine id must be the common name of its certificate
      * @param givesCommonName whether the machine id in answers is the common name of the server's certificate, if it
      *     has one
+     * @param tokens null if all clients have certificates
      */
-    public record Tls(Supplier<SslContext> context, boolean checkPeerId, boolean givesCommonName) {
+    public record Tls(
+            Supplier<SslContext> context,
+            boolean checkPeerId,
+            boolean givesCommonName,
+            @Nullable Tokens tokens) {
         /**
          * How long a TLS session can be resumed, in seconds. Resuming skips the certificate check, so a short time
          * keeps clients from reconnecting with a certificate that has expired or is no longer trusted.
          */
         private static final int SESSION_SECONDS = 1;
 
+        public Tls(Supplier<SslContext> context, boolean checkPeerId, boolean givesCommonName) {
+            this(context, checkPeerId, givesCommonName, null);
+        }
+
         /**
          * Creates a server-side TLS context. If {@code clientAuth} is true, clients must present a trusted certificate.
          */
         public static SslContext of(KeyManagerFactory keys, TrustManagerFactory trust, boolean clientAuth) {
+            return of(keys, trust, clientAuth ? ClientAuth.REQUIRE : ClientAuth.NONE, TlsIdentity.PROTOCOLS, null);
+        }
+
+        /** @param ciphers null for the default cipher suites */
+        public static SslContext of(
+                KeyManagerFactory keys,
+                TrustManagerFactory trust,
+                ClientAuth clientAuth,
+                List<String> protocols,
+                @Nullable List<String> ciphers) {
             try {
                 return SslContextBuilder.forServer(keys)
                         .trustManager(trust)
-                        .clientAuth(clientAuth ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                        .clientAuth(clientAuth)
+                        .ciphers(ciphers)
                         .sslProvider(SslProvider.JDK)
-                        .protocols(TlsIdentity.PROTOCOLS)
+                        .protocols(protocols)
                         .sessionTimeout(SESSION_SECONDS)
                         .build();
             } catch (SSLException e) {
@@ -93,4 +117,11 @@ public record ServerSettings(
             return Duration.ofSeconds(timeSeconds + (long) intervalSeconds * probes);
         }
     }
+
+    /**
+     * How TLS clients without a certificate are identified.
+     *
+     * @param verifier returns the name of a token's owner, or fails with a message for the client
+     */
+    public record Tokens(BiFunction<String, InetAddress, CompletableFuture<String>> verifier, boolean areRequired) {}
 }

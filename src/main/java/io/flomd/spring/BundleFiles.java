@@ -28,6 +28,10 @@ final class BundleFiles {
                 .bind(prefix, PemSslBundleProperties.class)
                 .orElseThrow(() -> new IllegalArgumentException(FlomClientProperties.PREFIX + ".tls-bundle '" + bundle
                         + "': " + prefix + " is not defined; the client supports only PEM bundles"));
+        if (pem.getOptions().getCiphers() != null || pem.getOptions().getEnabledProtocols() != null) {
+            throw new IllegalArgumentException(
+                    prefix + ".options would have no effect on the lock client; give it a bundle without options");
+        }
         return ClientTls.of(new TlsFiles(
                         file(
                                 loader,

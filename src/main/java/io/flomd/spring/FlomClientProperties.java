@@ -1,11 +1,13 @@
 package io.flomd.spring;
 
+import io.flomd.client.ClientToken;
 import io.flomd.client.ServerAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
@@ -30,6 +32,11 @@ import org.springframework.boot.convert.DurationUnit;
  * @param interruptOnLoss Whether to interrupt a thread when it loses a lock of the LockRegistry.
  * @param leader Leader election with Spring Integration.
  * @param shedlock Settings for ShedLock.
+ * @param token Token for a server that requires one. It enables TLS, with verification of the host name.
+ * @param tokenFile File with the token. It is read for each new connection.
+ * @param caFile PEM file with the certificate authorities to trust when a token is used. The default is the trust store
+ *     of the JVM.
+ * @param crashDetection Whether the server frees the locks a second after this process has ended.
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,
@@ -53,7 +60,11 @@ public record FlomClientProperties(
         @DefaultValue("default") String registry,
         @DefaultValue("false") boolean interruptOnLoss,
         @DefaultValue Leader leader,
-        @DefaultValue Shedlock shedlock) {
+        @DefaultValue Shedlock shedlock,
+        @DefaultValue("") String token,
+        @DefaultValue("") String tokenFile,
+        @DefaultValue("") String caFile,
+        @DefaultValue("true") boolean crashDetection) {
     static final String PREFIX = "flom.client";
 
     private static final String MULTICAST = "multicast:";
@@ -67,6 +78,37 @@ public record FlomClientProperties(
         if (registry.isBlank()) {
             throw new IllegalArgumentException(PREFIX + ".registry must not be empty");
         }
+    }
+
+    /** Creates properties without a token, and with crash detection. */
+    public FlomClientProperties(
+            String server,
+            Duration lease,
+            Duration tryTimeout,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration reconnectTimeout,
+            String tlsBundle,
+            String registry,
+            boolean interruptOnLoss,
+            Leader leader,
+            Shedlock shedlock) {
+        this(
+                server,
+                lease,
+                tryTimeout,
+                connectTimeout,
+                answerTimeout,
+                reconnectTimeout,
+                tlsBundle,
+                registry,
+                interruptOnLoss,
+                leader,
+                shedlock,
+                "",
+                "",
+                "",
+                true);
     }
 
     /**
@@ -131,6 +173,27 @@ public record FlomClientProperties(
             return new ServerAddress.Multicast(one.host(), one.port());
         }
         throw new IllegalArgumentException(PREFIX + ".server '" + server + "' must name only one multicast group");
+    }
+
+    @Nullable
+    ClientToken clientToken() {
+        Path authority = caFile.isBlank() ? null : Path.of(caFile);
+        if (token.isBlank() != tokenFile.isBlank()) {
+            return token.isBlank()
+                    ? ClientToken.ofFile(authority, Path.of(tokenFile))
+                    : ClientToken.of(authority, token);
+        }
+        if (!token.isBlank() || authority != null) {
+            throw new IllegalArgumentException("set exactly one of " + PREFIX + ".token and " + PREFIX
+                    + ".token-file; ca-file has no effect without them");
+        }
+        return null;
+    }
+
+    /** Omits the token. */
+    @Override
+    public String toString() {
+        return "FlomClientProperties[server=" + server + ", lease=" + lease + ", registry=" + registry + "]";
     }
 
     private ServerAddress hosts(String text) {

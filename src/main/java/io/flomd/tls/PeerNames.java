@@ -40,6 +40,15 @@ public record PeerNames(@Nullable String commonName, List<String> alternativeNam
         return commonName == null && !alternativeNames.isEmpty() ? alternativeNames.get(0) : commonName;
     }
 
+    /** Whether the certificate lists hosts, but not this one. This is a hint for people, and no verification. */
+    public boolean isForOtherHosts(String host, String address) {
+        String wildcard = "*" + host.substring(Math.max(0, host.indexOf('.')));
+        return !alternativeNames.isEmpty()
+                && alternativeNames.stream()
+                        .noneMatch(name ->
+                                name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard) || name.equals(address));
+    }
+
     private static @Nullable String commonName(X509Certificate certificate) {
         try {
             // getRdns() returns the parts in the certificate's order, which is the reverse of the written form.

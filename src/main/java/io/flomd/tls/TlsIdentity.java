@@ -1,6 +1,7 @@
 package io.flomd.tls;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Certificate chain, private key and trusted authorities of this peer, loaded from {@link TlsFiles}.
@@ -34,10 +36,14 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
 
     /** Reads the files. The key must belong to the certificate. */
     public static TlsIdentity load(TlsFiles files) throws TlsFileException {
+        return load(files, true);
+    }
+
+    /** @param trustsPeers false if peers are not asked for certificates, so that no authorities are read */
+    public static TlsIdentity load(TlsFiles files, boolean trustsPeers) throws TlsFileException {
         List<X509Certificate> chain = PemFile.certificates(files.certificate(), TlsFileException.Role.CERTIFICATE);
         PrivateKey key = PemFile.privateKey(files.privateKey());
-        List<X509Certificate> authorities =
-                PemFile.certificates(files.caCertificate(), TlsFileException.Role.CA_CERTIFICATE);
+        List<X509Certificate> authorities = trustsPeers ? authoritiesIn(files.caCertificate()) : List.of();
         if (!belongTogether(chain.get(0).getPublicKey(), key)) {
             throw new TlsFileException(
                     TlsFileException.Role.PRIVATE_KEY,
@@ -92,7 +98,26 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
         }
     }
 
+    public static List<X509Certificate> authoritiesIn(Path file) throws TlsFileException {
+        return PemFile.certificates(file, TlsFileException.Role.CA_CERTIFICATE);
+    }
+
+    /** Returns the authorities that this JVM trusts by default. */
+    public static List<X509Certificate> defaultAuthorities() {
+        try {
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init((KeyStore) null);
+            return List.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot read the default trust store: " + e.getMessage(), e);
+        }
+    }
+
     public TrustManagerFactory trustManagers() {
+        return trusting(authorities);
+    }
+
+    public static TrustManagerFactory trusting(List<X509Certificate> authorities) {
         try {
             KeyStore store = emptyStore();
             for (int i = 0; i < authorities.size(); i++) {

@@ -11,6 +11,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpHeaders;
@@ -37,6 +39,8 @@ import reactor.core.publisher.Mono;
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 public final class BrowserSecurityFilter implements WebFilter {
+    private static final Logger LOG = LoggerFactory.getLogger(BrowserSecurityFilter.class);
+
     private static final Map<String, String> HEADERS = Map.ofEntries(
             Map.entry(
                     "Content-Security-Policy",
@@ -51,6 +55,8 @@ public final class BrowserSecurityFilter implements WebFilter {
      * Matches the port and the trailing dot of a fully qualified name, which are ignored when host names are compared.
      */
     private static final Pattern NAME_SUFFIX = Pattern.compile("\\.?(:[0-9]*)?$");
+
+    private static final int MAX_HOST_LENGTH = 260;
 
     private final Set<String> names = new TreeSet<>(Set.of("localhost"));
     private final Consumer<HttpEvent> listener;
@@ -68,6 +74,9 @@ public final class BrowserSecurityFilter implements WebFilter {
         for (String host : request.getHeaders().getOrDefault(HttpHeaders.HOST, List.of())) {
             if (!isAllowedHost(host)) {
                 listener.accept(HttpEvent.UNKNOWN_HOST);
+                LOG.warn(
+                        "refused an HTTP request for the unknown host name {} with status 421; if that is a name of this server, add it to flom.http.allowed-hosts",
+                        host.substring(0, Math.min(host.length(), MAX_HOST_LENGTH)));
                 return PlainTextError.write(
                         exchange.getResponse(),
                         HttpStatus.MISDIRECTED_REQUEST,

@@ -214,6 +214,11 @@ final class OptionProbes {
         setting(TLS_PRIVATE_KEY, "=" + tls.privateKey() + all, hasTls);
         setting(TLS_CA_CERTIFICATE, "=" + tls.caCertificate() + all, hasTls);
         setting(TLS_CHECK_PEER_ID, "=yes" + all, seen -> seen.client().tls().checkPeerId());
+        setting(
+                Options.TLS_CHECK_HOST_NAME,
+                "=yes" + all,
+                seen -> seen.client().tls().checkHostName());
+        setting(Options.TOKEN_FILE, "=token", seen -> seen.client().clientToken() != null);
     }
 
     /**

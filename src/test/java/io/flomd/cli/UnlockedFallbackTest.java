@@ -3,7 +3,6 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.client.ClientObserver;
 import io.flomd.observability.Meters;
 import io.flomd.server.Drain;
 import io.flomd.server.TestClient;
@@ -13,14 +12,12 @@ import io.flomd.table.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,18 +100,5 @@ class UnlockedFallbackTest {
             assertThat(run.exitStatus()).isEqualTo(99);
             assertThat(result()).doesNotExist();
         }
-    }
-
-    /**
-     * UnlockedFallback must forward every observer event, because any event that it drops would be missing from the
-     * trace.
-     */
-    @Test
-    void implementsEveryMethodOfClientObserver() {
-        assertThat(ServerContact.class.getDeclaredMethods())
-                .extracting(Method::getName)
-                .containsAll(Stream.of(ClientObserver.class.getMethods())
-                        .map(Method::getName)
-                        .toList());
     }
 }

@@ -52,7 +52,7 @@ final class HttpService implements AutoCloseable {
         handler = WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(routes.functions()))
                 .filter(
                         new CredentialFilter(TOKENS, new LoopbackTrust(true, "here"), guesses, null, event -> {}),
-                        new RoleFilter(new ManagementPath("/actuator"), event -> {}))
+                        new RoleFilter(new ManagementPath("/actuator"), List.of(), event -> {}))
                 .build();
     }
 

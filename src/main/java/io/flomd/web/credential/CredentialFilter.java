@@ -54,6 +54,22 @@ public record CredentialFilter(
      */
     private static final Duration PROVIDER_TIMEOUT = Duration.ofSeconds(10);
 
+    private record Owner(String name, Set<Role> roles) {}
+
+    /** Returns the name of a client of the lock port, or fails with a message for it. */
+    public CompletableFuture<String> identifyClient(String token, InetAddress address) {
+        return authenticate(" " + token, address)
+                .onErrorMap(why -> new BadCredentialsException(
+                        isWrong(why) || why instanceof LockedException
+                                ? "the token is unknown or not currently valid"
+                                : "the identity provider cannot currently verify the token",
+                        why))
+                .filter(owner -> Role.CLIENT.isIn(owner.roles))
+                .switchIfEmpty(Mono.error(() -> new BadCredentialsException("the token does not allow locking")))
+                .map(Owner::name)
+                .toFuture();
+    }
+
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
         loopback.caller(exchange).storeIn(exchange);
@@ -61,9 +77,9 @@ public record CredentialFilter(
         if (header == null || !header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             return chain.filter(exchange);
         }
-        return authenticate(header.substring(BEARER.length()), exchange)
-                .map(caller -> {
-                    caller.storeIn(exchange);
+        return authenticate(header.substring(BEARER.length()), Caller.addressOf(exchange))
+                .map(owner -> {
+                    Caller.known(exchange, owner.name, owner.roles).storeIn(exchange);
                     return chain.filter(exchange);
                 })
                 .onErrorResume(
@@ -76,13 +92,13 @@ public record CredentialFilter(
      * Authenticates a bearer token. Spring Security's own filter is not used, because it rejects characters that
      * {@link Tokens.Source#TOKEN} allows.
      */
-    private Mono<Caller> authenticate(String credential, ServerWebExchange exchange) {
+    private Mono<Owner> authenticate(String credential, InetAddress address) {
         if (!credential.startsWith(" ") || credential.isBlank()) {
             return Mono.error(new BadCredentialsException("the token is missing"));
         }
         String token = credential.strip();
-        InetAddress address = Caller.addressOf(exchange);
-        return check(token, exchange)
+
+        return check(token)
                 .flatMap(known -> pause(address).thenReturn(known))
                 .onErrorResume(
                         CredentialFilter::isWrong,
@@ -102,7 +118,11 @@ public record CredentialFilter(
         });
     }
 
-    private Mono<Caller> check(String token, ServerWebExchange exchange) {
+    private Mono<Owner> check(String token) {
+        String name = tokens.clients() == null ? null : tokens.clients().nameOf(token);
+        if (name != null) {
+            return Mono.just(new Owner(name, Set.of(Role.CLIENT)));
+        }
         return Mono.defer(() -> {
                     CompletableFuture<Set<Role>> roles = tokens.rolesOf(token);
                     // Switch threads, so that the rest of the request does not occupy the thread that read the token
@@ -112,11 +132,11 @@ public record CredentialFilter(
                             : Mono.fromFuture(roles).publishOn(Schedulers.boundedElastic());
                 })
                 .filter(roles -> !roles.isEmpty())
-                .map(roles -> Caller.known(exchange, Role.first(roles).word(), roles))
-                .switchIfEmpty(Mono.defer(() -> byProvider(token, exchange)));
+                .map(roles -> new Owner(Role.first(roles).word(), roles))
+                .switchIfEmpty(Mono.defer(() -> byProvider(token)));
     }
 
-    private Mono<Caller> byProvider(String token, ServerWebExchange exchange) {
+    private Mono<Owner> byProvider(String token) {
         if (provider == null) {
             return Mono.error(new BadCredentialsException("the token is unknown"));
         }
@@ -126,8 +146,7 @@ public record CredentialFilter(
                     Set<Role> roles = EnumSet.noneOf(Role.class);
                     who.getAuthorities().forEach(authority -> roles.add(Role.ofAuthority(authority.getAuthority())));
                     // A token may have no subject, for example if it was issued to a program.
-                    return Caller.known(
-                            exchange, who.getName().isEmpty() ? "somebody without a name" : who.getName(), roles);
+                    return new Owner(who.getName().isEmpty() ? "somebody without a name" : who.getName(), roles);
                 });
     }
 

@@ -25,7 +25,11 @@ import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Schedulers;
 
 /** The bearer tokens that are configured for each role. Thread-safe. */
-public record Tokens(List<Source> sources) {
+public record Tokens(List<Source> sources, @Nullable NamedClients clients) {
+    public Tokens(List<Source> sources) {
+        this(sources, null);
+    }
+
     public Tokens {
         sources = List.copyOf(sources);
     }
@@ -46,8 +50,7 @@ public record Tokens(List<Source> sources) {
         CompletableFuture<Set<Role>> found = CompletableFuture.completedFuture(EnumSet.noneOf(Role.class));
         for (Source source : sources) {
             found = found.thenCombine(source.token().get(), (roles, expected) -> {
-                boolean same = MessageDigest.isEqual(digest, digest(expected));
-                if (same && !expected.isEmpty()) {
+                if (!expected.isEmpty() && MessageDigest.isEqual(digest, digest(expected))) {
                     roles.add(source.role());
                 }
                 return roles;
@@ -66,7 +69,7 @@ public record Tokens(List<Source> sources) {
                 .anyMatch(source -> source.role() == role && source.isSet().getAsBoolean());
     }
 
-    private static byte[] digest(String token) {
+    static byte[] digest(String token) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {

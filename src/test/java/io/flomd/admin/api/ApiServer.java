@@ -216,7 +216,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                         peer,
                         new BrowserSecurityFilter(List.of(), this),
                         new CredentialFilter(tokens, new LoopbackTrust(true, "here"), guesses, null, this),
-                        new RoleFilter(new ManagementPath("/actuator"), this))
+                        new RoleFilter(new ManagementPath("/actuator"), List.of(), this))
                 .build();
     }
 

@@ -14,9 +14,8 @@ enum Client {
         return this != FLOM && this != JAVA;
     }
 
-    /** Whether the client learns of a loss only when it next renews its lease. */
-    boolean polls() {
-        return this == PYTHON || this == NODE;
+    boolean attachesLease() {
+        return this == SPRING || this == PYTHON || this == NODE;
     }
 
     /** Returns the name of the lock that only this kind of client uses. */

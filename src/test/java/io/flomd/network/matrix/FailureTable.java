@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Reads the promises from the table of failures in guarantees.md. */
 final class FailureTable {
-    private static final Pattern SECONDS = Pattern.compile("(\\d+) s(?: \\(Python and Node: (\\d+) s\\))?");
+    private static final Pattern SECONDS = Pattern.compile("(\\d+) s");
 
     /** The time that a resumed holder gets to stop. It is flom's default for {@code --kill-after}. */
     private static final long RESUMED_MILLIS = 5_000;
@@ -62,7 +62,11 @@ final class FailureTable {
 
     private Promise read(String failure, Cell cell, Client client) {
         String route = cell.proxied() ? "connection through .*" : "direct connection";
-        String session = client.hasLease() ? "any|lease" : "any|connection|" + route;
+        // A client that is killed with an unread grant or response resets its connection.
+        String lease = client.attachesLease() && !cell.proxied() && cell.moment() == Moment.HOLDING
+                ? ".attached lease.*"
+                : "other lease";
+        String session = client.hasLease() ? "any|lease|" + lease : "any|connection|" + route;
         List<List<String>> found = rows.stream()
                 .filter(row -> row.get(0).contains(failure) && row.get(1).matches(session))
                 .toList();
@@ -75,16 +79,16 @@ final class FailureTable {
         }
         return new Promise(
                 false,
-                row.get(2).equals("when it resumes") ? RESUMED_MILLIS : millis(row.get(2), client),
-                row.get(3).equals("when the server is up") ? 0 : millis(row.get(3), client),
+                row.get(2).equals("when it resumes") ? RESUMED_MILLIS : millis(row.get(2)),
+                row.get(3).equals("when the server is up") ? 0 : millis(row.get(3)),
                 row.get(4).equals("needed"));
     }
 
-    private static long millis(String text, Client client) {
+    private static long millis(String text) {
         Matcher figure = SECONDS.matcher(text);
         assertThat(figure.matches())
                 .as("'%s' in guarantees.md is a time such as '29 s'", text)
                 .isTrue();
-        return 1_000 * Long.parseLong(figure.group(client.polls() && figure.group(2) != null ? 2 : 1));
+        return 1_000 * Long.parseLong(figure.group(1));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.web.ManagementPath;
 import java.net.InetSocketAddress;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.http.HttpStatus;
@@ -25,7 +26,12 @@ class RoleFilterTest {
     void managementEndpointsRequireReaderRoleUnderAnyBasePath(String managementPath, String path, boolean refused) {
         MockServerWebExchange exchange = MockServerWebExchange.from(
                 MockServerHttpRequest.get(path).remoteAddress(new InetSocketAddress("192.0.2.1", 4711)));
-        new RoleFilter(new ManagementPath(managementPath), event -> {})
+        new RoleFilter(
+                        new ManagementPath(managementPath),
+                        Stream.of("health", "info", "prometheus")
+                                .map(id -> new RoleFilter.Endpoint(id, id, false))
+                                .toList(),
+                        event -> {})
                 .filter(exchange, passed -> Mono.empty())
                 .block();
         assertThat(exchange.getResponse().getStatusCode()).isEqualTo(refused ? HttpStatus.UNAUTHORIZED : null);

@@ -1,0 +1,72 @@
+package io.flomd.client;
+
+import io.flomd.text.EscapedText;
+import io.flomd.text.TextFileDecoder;
+import io.flomd.wire.ReturnCode;
+import io.flomd.wire.TokenLines;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The credentials for a server that requires tokens. The client uses TLS, and verifies the server's host name before it
+ * sends the token.
+ *
+ * @param caCertificate a PEM file with the authorities to trust, or null for those of the JVM
+ * @param token is asked for each new connection, so that the token can be rotated
+ */
+public record ClientToken(@Nullable Path caCertificate, Supplier<String> token) {
+    /** Returns credentials with a fixed token. */
+    public static ClientToken of(@Nullable Path caCertificate, String token) {
+        return new ClientToken(caCertificate, () -> token);
+    }
+
+    /** Returns credentials whose token is read from a file. Whitespace around it is ignored. */
+    public static ClientToken ofFile(@Nullable Path caCertificate, Path tokenFile) {
+        return new ClientToken(caCertificate, () -> {
+            try (InputStream in = Files.newInputStream(tokenFile)) {
+                return TextFileDecoder.of(in.readNBytes(TokenLines.MAX_BYTES));
+            } catch (IOException e) {
+                throw new FlomException(ReturnCode.INVALID_OPTION, "the token file cannot be read: " + e, e);
+            }
+        });
+    }
+
+    /** Sends the token, and throws unless the server accepts it. */
+    void presentTo(TcpTransport server) throws IOException {
+        server.write((TokenLines.TOKEN + current() + "\n").getBytes(StandardCharsets.US_ASCII));
+        InputStream in = server.stream().getInputStream();
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= ' ' && line.length() < TokenLines.MAX_BYTES; next = in.read()) {
+            line.append((char) next);
+        }
+        String answer = line.toString();
+        if (answer.startsWith(TokenLines.DENIED)) {
+            throw new FlomException(
+                    ReturnCode.INVALID_OPTION,
+                    "server " + server.server() + " rejected the token: "
+                            + EscapedText.plain(answer.substring(TokenLines.DENIED.length())));
+        } else if (!answer.equals(TokenLines.ACCEPTED)) {
+            throw new IOException("it did not answer the token; it may be stopping, or be older than flomd 1.1.0");
+        }
+    }
+
+    private String current() {
+        String text;
+        try {
+            text = token.get().strip();
+        } catch (RuntimeException e) {
+            throw e instanceof FlomException known
+                    ? known
+                    : new FlomException(ReturnCode.INVALID_OPTION, "the token is not available: " + e, e);
+        }
+        if (!text.matches("[!-~]+")) {
+            throw new FlomException(ReturnCode.INVALID_OPTION, "the token must consist of visible ASCII characters");
+        }
+        return text;
+    }
+}

@@ -1,0 +1,103 @@
+package io.flomd.web.credential;
+
+import io.flomd.text.TextFileDecoder;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file with the names and tokens of clients, one pair on each line. A name may have several tokens, so that they
+ * can be rotated. Requests never wait for the file, which is read again every second. Thread-safe.
+ */
+public final class NamedClients implements AutoCloseable {
+    static final int MAX_BYTES = 1 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(NamedClients.class);
+    private static final Pattern LINE =
+            Pattern.compile("([A-Za-z0-9][A-Za-z0-9._@-]{0,63})\\h+(" + Tokens.Source.TOKEN + ")(?:\\h+#.*)?");
+
+    private final Path file;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-clients-file", true));
+    private volatile Content content;
+
+    /** @param names by the digest of the token, so that the time of a lookup reveals nothing about a token */
+    private record Content(Map<ByteBuffer, String> names, List<String> problems) {}
+
+    /** @throws IllegalArgumentException if the file cannot be read or has an invalid line */
+    @SuppressWarnings("FutureReturnValueIgnored") // reload reports its failures itself
+    public NamedClients(Path file) {
+        this.file = file;
+        content = read(file);
+        if (!content.problems.isEmpty()) {
+            throw new IllegalArgumentException(content.problems.get(0));
+        }
+        LOG.info("loaded {} client tokens from {}", content.names.size(), file);
+        timer.scheduleWithFixedDelay(this::reload, 1, 1, TimeUnit.SECONDS);
+    }
+
+    @Nullable
+    String nameOf(String token) {
+        return content.names.get(ByteBuffer.wrap(Tokens.digest(token)));
+    }
+
+    /** Uses the valid lines, so that a mistake neither locks out other clients nor keeps a removed token alive. */
+    synchronized void reload() {
+        Content next = read(file);
+        if (!next.equals(content)) {
+            content = next;
+            LOG.info("loaded {} client tokens from {}", next.names.size(), file);
+            next.problems.forEach(problem -> LOG.warn("{}: {}", file, problem));
+        }
+    }
+
+    private static Content read(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            return bytes.length > MAX_BYTES
+                    ? new Content(Map.of(), List.of("the file has more than " + MAX_BYTES + " bytes"))
+                    : parse(TextFileDecoder.of(bytes).lines().map(String::strip).toList());
+        } catch (IOException | RuntimeException e) {
+            return new Content(Map.of(), List.of("the file cannot be read: " + e));
+        }
+    }
+
+    private static Content parse(List<String> lines) {
+        Content found = new Content(new HashMap<>(), new ArrayList<>());
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i);
+            Matcher pair = LINE.matcher(line);
+            if (pair.matches() && !TextFileDecoder.isQuoted(pair.group(2))) {
+                String other = found.names.putIfAbsent(ByteBuffer.wrap(Tokens.digest(pair.group(2))), pair.group(1));
+                if (other != null && !other.equals(pair.group(1))) {
+                    found.problems.add("line " + (i + 1) + " repeats the token of " + other);
+                }
+            } else if (!line.isEmpty() && !line.startsWith("#")) {
+                found.problems.add(
+                        "line " + (i + 1)
+                                + " is invalid; expected a name of letters, digits and ._@-, a space, and a token of 16 to 256 visible ASCII characters without quotes");
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}
