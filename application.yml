@@ -250,8 +250,7 @@ flom:
     # Maximum number of concurrent long polls and event streams for leases. Further requests get status 503.
     # Allowed: 1 to 1000000
     max-polls: 1000
-    # Time for which the locks of a crashed client stay held, so that its last writes can arrive.
-    # Allowed: 0 to 365d
+    # Time for which the locks of a crashed client stay held, so that its last writes can arrive. Allowed: 0s to 365d
     crash-delay: 1s
 
   # Tokens and limits for the HTTP API and the console; see operating.md. Token files are reloaded when they change.

@@ -66,11 +66,11 @@ class Site(contextlib.ExitStack):
         )
 
     def get(self, path: str, node: int = 0) -> str:
-        return shell(f"curl -sf -H Accept:text/plain --cacert ca.pem {self.scheme}://localhost:{8080 + node}/{path} || true")
+        return shell(f"curl -sf --cacert ca.pem {self.scheme}://localhost:{8080 + node}/{path} || true")
 
-    def crashes(self) -> int:
+    def total(self, series: str) -> int:
         meters = "".join(self.get("actuator/prometheus", node) for node in self.nodes)
-        return sum(map(int, re.findall(r'flom_leases_ended_total.*"crashed"} (\d+)', meters)))
+        return sum(map(int, re.findall(series + r" (\d+)", meters)))
 
     def restart(self, node: int) -> None:
         self._processes[node].kill()
@@ -95,7 +95,7 @@ def check_handover(site: Site, way: str) -> None:
     for holder in holders:
         holder.await_start()
     successors = [Job("python", site.variables(), holder.name) for holder in holders]
-    eventually("the waiters", lambda: site.get("locks").count(" waits ") == len(KINDS))
+    eventually("the waiters", lambda: site.total("flom_waiters{.*}") >= len(KINDS))
     for holder in holders:
         if way == "exit":
             holder.file.with_suffix(".exit").touch()
@@ -163,7 +163,8 @@ def main() -> None:
         with Site(nodes, tls) as site:
             for way in ("SIGKILL", "SIGTERM", "exit"):
                 check_handover(site, way)
-            assert site.crashes() == 3 * len(KINDS), site.crashes()
+            crashes = site.total('flom_leases_ended_total.*"crashed"}')
+            assert crashes == 3 * len(KINDS), crashes
             check_cuts(site, (100 if nodes == 1 else 400) if arguments.full else 30, chance)
 
 

@@ -83,9 +83,8 @@ def check_rotation(variables: dict[str, str]) -> None:
         assert Path("host.pem").read_text() in shell(f"openssl s_client -connect localhost:{port} </dev/null || true")
     # Reset the open connections, so that each client has to use the new files.
     ports = ",".join(re.findall(r"10\.77\.0\.2\]?:(\d+)", shell("ss -Htn state established")))
-    shell(
-        f"nft 'add table inet t; add chain inet t c {{ type filter hook input priority 0; }}; add rule inet t c tcp sport {{{ports}}} reject with tcp reset'"
-    )
+    shell("nft 'add table inet t; add chain inet t c { type filter hook input priority 0; }'")
+    shell(f"nft 'add rule inet t c tcp sport {{{ports}}} reject with tcp reset'")
     after_ttl = time.time() + 31
     for job in jobs:
         while job.process.poll() is None and job.steps()[-1] < after_ttl:

@@ -43,9 +43,8 @@ def isolate() -> None:
             os.chmod(folder, 0o755)
             arguments = (os.path.abspath(sys.argv[0]), *sys.argv[1:])
             sys.exit(subprocess.run((*command, *arguments), cwd=folder, env=variables, timeout=3600).returncode)
-    shell(
-        f"ip link set lo up; java -Djarmode=tools -jar {PROJECT}/target/flomd.jar extract --destination service; mkdir lib"
-    )
+    shell("ip link set lo up; mkdir lib")
+    shell(f"java -Djarmode=tools -jar {PROJECT}/target/flomd.jar extract --destination service")
     libraries = [jar for jar in Path("service/lib").iterdir() if re.match(SPRING, jar.name)]
     for jar in (*libraries, PROJECT / "target/flomd-client.jar", PROJECT / "target/flomd-spring-boot-starter.jar"):
         shutil.copy(jar, "lib")

@@ -536,7 +536,7 @@ spec:
         - alert: FlomdLineTooLong
           expr: max by (namespace, job) (flom_waiters_longest_line{namespace="locking",job="locks-of-everybody"}) > 100
         - alert: FlomdClientsVanish
-          expr: sum by (namespace, job) (increase(flom_connections_lost_total{namespace="locking",job="locks-of-everybody",reason=~"vanished|reset"}[15m])) + sum by (namespace, job) (increase(flom_leases_ended_total{namespace="locking",job="locks-of-everybody",reason="vanished"}[15m])) > 5
+          expr: sum by (namespace, job) (increase(flom_connections_lost_total{namespace="locking",job="locks-of-everybody",reason=~"vanished|reset"}[15m])) + sum by (namespace, job) (increase(flom_leases_ended_total{namespace="locking",job="locks-of-everybody",reason=~"vanished|crashed"}[15m])) > 5
         - alert: FlomdBadMessages
           expr: sum by (namespace, job) (increase(flom_protocol_errors_total{namespace="locking",job="locks-of-everybody"}[15m])) > 10
         - alert: FlomdRefusals

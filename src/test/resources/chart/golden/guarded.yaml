@@ -36,6 +36,8 @@ spec:
       ports:
         - port: locks
           protocol: TCP
+        - port: http
+          protocol: TCP
     - from:
         - namespaceSelector:
             matchLabels:
@@ -81,6 +83,7 @@ data:
   application.yml: |
     flom:
       admin:
+        clients-file: /etc/flomd/clients/clients
         operator-token-file: /etc/flomd/tokens/operator-token
       daemon:
         unicast-address: 0.0.0.0
@@ -96,6 +99,10 @@ data:
       server:
         drain-timeout: 15s
         shutdown-from: 127.0.0.1,::1
+      tls:
+        certificate: /etc/flomd/tls/tls.crt
+        client-auth: token
+        private-key: /etc/flomd/tls/tls.key
     management:
       server:
         address: 0.0.0.0
@@ -129,12 +136,12 @@ spec:
       port: 8080
       targetPort: http
       protocol: TCP
-      appProtocol: http
+      appProtocol: https
     - name: management
       port: 8081
       targetPort: management
       protocol: TCP
-      appProtocol: http
+      appProtocol: https
 ---
 apiVersion: v1
 kind: Pod
@@ -174,11 +181,11 @@ spec:
         - name: LOCK_PORT
           value: '28015'
         - name: LOCK_TLS
-          value: ''
+          value: --tls-ca-certificate=/etc/flomd/tls/ca.crt
         - name: HTTP_PORT
-          value: '8080'
+          value: ''
         - name: HEALTH_PORT
-          value: '8081'
+          value: ''
         - name: HTTP_TOKEN
           valueFrom:
             secretKeyRef:
@@ -202,9 +209,15 @@ spec:
           cpu: 100m
           memory: 256Mi
       volumeMounts:
+        - mountPath: /etc/flomd/tls
+          name: tls
+          readOnly: true
         - mountPath: /tmp
           name: tmp
   volumes:
+    - name: tls
+      secret:
+        secretName: flomd-tls
     - emptyDir:
         sizeLimit: 64Mi
       name: tmp
@@ -257,6 +270,9 @@ spec:
               drop:
                 - ALL
             readOnlyRootFilesystem: true
+          env:
+            - name: FLOM_SHOW_URL
+              value: https://127.0.0.1:8080
           ports:
             - name: locks
               containerPort: 28015
@@ -271,7 +287,7 @@ spec:
             httpGet:
               path: /actuator/health/liveness
               port: management
-              scheme: HTTP
+              scheme: HTTPS
             failureThreshold: 300
             periodSeconds: 2
             timeoutSeconds: 2
@@ -279,7 +295,7 @@ spec:
             httpGet:
               path: /actuator/health/liveness
               port: management
-              scheme: HTTP
+              scheme: HTTPS
             failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
@@ -287,7 +303,7 @@ spec:
             httpGet:
               path: /actuator/health/readiness
               port: management
-              scheme: HTTP
+              scheme: HTTPS
             failureThreshold: 2
             periodSeconds: 5
             timeoutSeconds: 2
@@ -308,6 +324,12 @@ spec:
             - mountPath: /etc/flomd/tokens
               name: tokens
               readOnly: true
+            - mountPath: /etc/flomd/tls
+              name: tls
+              readOnly: true
+            - mountPath: /etc/flomd/clients
+              name: clients
+              readOnly: true
             - mountPath: /tmp
               name: tmp
       volumes:
@@ -318,6 +340,36 @@ spec:
           secret:
             optional: true
             secretName: flomd-tokens
+        - name: tls
+          secret:
+            secretName: flomd-tls
+        - name: clients
+          secret:
+            secretName: flomd-clients
         - emptyDir:
             sizeLimit: 64Mi
           name: tmp
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: flomd
+  namespace: locking
+  labels:
+    app.kubernetes.io/component: server
+spec:
+  secretName: flomd-tls
+  issuerRef:
+    name: locks-ca
+    kind: Issuer
+  commonName: flomd
+  dnsNames:
+    - flomd
+    - flomd.locking
+    - flomd.locking.svc
+    - flomd.locking.svc.cluster.local
+  usages:
+    - digital signature
+    - key encipherment
+    - server auth
+    - client auth

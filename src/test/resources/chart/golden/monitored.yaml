@@ -175,7 +175,7 @@ spec:
             description: Too many clients want the same lock, or its holder is hung.
             runbook_url: https://runbooks.example.com/flomd/FlomdLineTooLong.md
         - alert: FlomdClientsVanish
-          expr: sum by (namespace, job) (increase(flom_connections_lost_total{namespace="locking",job="flomd",reason=~"vanished|reset"}[15m])) + sum by (namespace, job) (increase(flom_leases_ended_total{namespace="locking",job="flomd",reason="vanished"}[15m])) > 5
+          expr: sum by (namespace, job) (increase(flom_connections_lost_total{namespace="locking",job="flomd",reason=~"vanished|reset"}[15m])) + sum by (namespace, job) (increase(flom_leases_ended_total{namespace="locking",job="flomd",reason=~"vanished|crashed"}[15m])) > 5
           labels:
             namespace: locking
             service: flomd

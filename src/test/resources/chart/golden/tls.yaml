@@ -9,12 +9,8 @@ metadata:
 data:
   application.yml: |
     flom:
-      access:
-        rules:
-        - allow principal=*.example.com
-        - allow principal=flomd
-        - deny
       admin:
+        clients-file: /etc/flomd/clients/clients
         operator-token-file: /etc/flomd/tokens/operator-token
       daemon:
         unicast-address: 0.0.0.0
@@ -31,8 +27,8 @@ data:
         drain-timeout: 15s
         shutdown-from: 127.0.0.1,::1
       tls:
-        ca-certificate: /etc/flomd/tls/ca.crt
         certificate: /etc/flomd/tls/tls.crt
+        client-auth: token
         private-key: /etc/flomd/tls/tls.key
     server:
       address: 0.0.0.0
@@ -40,6 +36,30 @@ data:
     spring:
       lifecycle:
         timeout-per-shutdown-phase: 20s
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: flomd
+  namespace: locking
+  labels:
+    app.kubernetes.io/component: server
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: flomd
+    app.kubernetes.io/instance: flomd
+    app.kubernetes.io/component: server
+  ports:
+    - name: locks
+      port: 28015
+      targetPort: locks
+      protocol: TCP
+    - name: http
+      port: 8080
+      targetPort: http
+      protocol: TCP
+      appProtocol: https
 ---
 apiVersion: v1
 kind: Pod
@@ -79,11 +99,11 @@ spec:
         - name: LOCK_PORT
           value: '28015'
         - name: LOCK_TLS
-          value: --tls-certificate=/etc/flomd/tls/tls.crt --tls-private-key=/etc/flomd/tls/tls.key --tls-ca-certificate=/etc/flomd/tls/ca.crt
+          value: --tls-ca-certificate=/etc/flomd/tls/ca.crt
         - name: HTTP_PORT
-          value: '8080'
+          value: ''
         - name: HEALTH_PORT
-          value: '8080'
+          value: ''
         - name: HTTP_TOKEN
           valueFrom:
             secretKeyRef:
@@ -168,6 +188,9 @@ spec:
               drop:
                 - ALL
             readOnlyRootFilesystem: true
+          env:
+            - name: FLOM_SHOW_URL
+              value: https://127.0.0.1:8080
           ports:
             - name: locks
               containerPort: 28015
@@ -179,7 +202,7 @@ spec:
             httpGet:
               path: /actuator/health/liveness
               port: http
-              scheme: HTTP
+              scheme: HTTPS
             failureThreshold: 300
             periodSeconds: 2
             timeoutSeconds: 2
@@ -187,7 +210,7 @@ spec:
             httpGet:
               path: /actuator/health/liveness
               port: http
-              scheme: HTTP
+              scheme: HTTPS
             failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
@@ -195,7 +218,7 @@ spec:
             httpGet:
               path: /actuator/health/readiness
               port: http
-              scheme: HTTP
+              scheme: HTTPS
             failureThreshold: 2
             periodSeconds: 5
             timeoutSeconds: 2
@@ -219,6 +242,9 @@ spec:
             - mountPath: /etc/flomd/tls
               name: tls
               readOnly: true
+            - mountPath: /etc/flomd/clients
+              name: clients
+              readOnly: true
             - mountPath: /tmp
               name: tmp
       volumes:
@@ -232,6 +258,9 @@ spec:
         - name: tls
           secret:
             secretName: flomd-tls
+        - name: clients
+          secret:
+            secretName: flomd-clients
         - emptyDir:
             sizeLimit: 64Mi
           name: tmp

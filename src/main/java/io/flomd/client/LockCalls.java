@@ -46,7 +46,7 @@ public record LockCalls(FlomClient client, Object view, LockRequest request) {
     public void onUnlock() {
         HoldRecord.Use<ThreadHold> use = holds().removeCall(view, request.resource(), request.mode());
         use.lock().leave(use.mode());
-        LockLoss loss = use.lock().held().loss();
+        LockLoss loss = use.lock().knownLoss();
         if (loss != null) {
             throw new LockLostException(request.resource().text(), loss);
         }

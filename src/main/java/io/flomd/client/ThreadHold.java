@@ -19,6 +19,9 @@ public final class ThreadHold implements HoldRecord.Held {
     private final LossInterrupt interrupt;
     private final HoldRecord<ThreadHold> holds;
 
+    /** Whether the lock has counted as lost. It then stays lost, even if a server confirms it later. */
+    private volatile boolean hasLapsed;
+
     /**
      * Wraps a lock that the current thread has just acquired. The caller must {@link #enter} it next.
      *
@@ -69,7 +72,16 @@ public final class ThreadHold implements HoldRecord.Held {
 
     @Override
     public @Nullable LockLoss loss() {
-        return lock.isHeld() ? null : Objects.requireNonNullElse(lock.loss(), LockLoss.UNCONFIRMED);
+        if (!hasLapsed && !lock.isHeld()) {
+            hasLapsed = true;
+        }
+        return knownLoss();
+    }
+
+    /** Returns the loss without asking a server. */
+    @Nullable
+    LockLoss knownLoss() {
+        return hasLapsed ? Objects.requireNonNullElse(lock.loss(), LockLoss.UNCONFIRMED) : lock.loss();
     }
 
     @Override
@@ -102,7 +114,7 @@ public final class ThreadHold implements HoldRecord.Held {
 
     /** If the lock is lost, frees the parts that the server still keeps and throws. The loss stays in the record. */
     public void reportLoss() {
-        LockLoss loss = lock.loss();
+        LockLoss loss = knownLoss();
         if (loss != null) {
             release.run();
             throw new LockLostException(lock.resource().text(), loss);

@@ -85,7 +85,7 @@ public record ServerSettings(
             return of(keys, trust, clientAuth ? ClientAuth.REQUIRE : ClientAuth.NONE, TlsIdentity.PROTOCOLS, null);
         }
 
-        /** @param ciphers null for the default cipher suites */
+        /** Creates a context with these protocols and cipher suites. Null selects the default suites. */
         public static SslContext of(
                 KeyManagerFactory keys,
                 TrustManagerFactory trust,

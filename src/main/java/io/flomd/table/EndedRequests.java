@@ -37,6 +37,9 @@ final class EndedRequests {
     /** Numbers below {@link #forgotten} that were never used. */
     private final SkippedNumbers skipped = new SkippedNumbers();
 
+    /** The reasons why recent requests were refused or lost their locks, oldest first. */
+    List<Lease.EndReason> reasons = List.of();
+
     private final Lease lease;
 
     EndedRequests(Lease lease) {

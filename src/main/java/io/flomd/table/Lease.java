@@ -21,21 +21,22 @@ final class Lease extends DeadlineQueue.Item {
     /** Time to live after each renewal. */
     long ttlMicros;
 
-    /** Number of the latest connection to which the client has attached the lease; 0 if there is none. */
-    long attachment;
+    /** The latest connection to which the client has attached the lease. */
+    Connection connection = Connection.NONE;
 
-    /** Whether the client's process is taken to be gone. Any renewal disproves that. */
-    boolean isAbandoned;
     /** Waiting and held requests by number. */
     final NavigableMap<Long, Request> requests = new TreeMap<>();
 
     final EndedRequests ended = new EndedRequests(this);
-    /** The reasons why recent requests were refused or lost their locks, oldest first. */
-    List<EndReason> endReasons = List.of();
 
     final Leases leases;
 
     record EndReason(long request, String text) {}
+
+    /** @param isAbandoned whether the client's process is taken to be gone; any renewal disproves that */
+    record Connection(long number, boolean isAbandoned) {
+        static final Connection NONE = new Connection(0, false);
+    }
 
     /** @param order breaks ties between equal deadlines; it must be unique among leases and claims */
     Lease(Session session, @Nullable LeaseKey key, long ttlMicros, long order, Leases leases) {

@@ -39,7 +39,7 @@ record LeaseViews(LockTable table) {
     @Nullable
     String endReason(LeaseKey key, long number) {
         Lease lease = table.leases.find(key);
-        for (Lease.EndReason reason : lease == null ? List.<Lease.EndReason>of() : lease.endReasons) {
+        for (Lease.EndReason reason : lease == null ? List.<Lease.EndReason>of() : lease.ended.reasons) {
             if (reason.request() == number) {
                 return reason.text();
             }

@@ -137,7 +137,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
      */
     void noteEndReason(Lease lease, long number, String reason) {
         if (table.state.level >= LockTable.LEVEL_4 && byId.get(lease.session.id) == lease) {
-            List<Lease.EndReason> reasons = new ArrayList<>(lease.endReasons);
+            List<Lease.EndReason> reasons = new ArrayList<>(lease.ended.reasons);
             reasons.removeIf(earlier -> earlier.request() == number);
             reasons.add(new Lease.EndReason(number, BoundedText.of(reason)));
             setEndReasons(lease, reasons.subList(Math.max(0, reasons.size() - MAX_END_REASONS), reasons.size()));
@@ -145,9 +145,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     private void setEndReasons(Lease lease, List<Lease.EndReason> reasons) {
-        lease.endReasons.forEach(reason -> table.memory.add(-MemoryEstimate.ofEndReason(reason.text())));
-        lease.endReasons = List.copyOf(reasons);
-        lease.endReasons.forEach(reason -> table.memory.add(MemoryEstimate.ofEndReason(reason.text())));
+        lease.ended.reasons.forEach(reason -> table.memory.add(-MemoryEstimate.ofEndReason(reason.text())));
+        lease.ended.reasons = List.copyOf(reasons);
+        lease.ended.reasons.forEach(reason -> table.memory.add(MemoryEstimate.ofEndReason(reason.text())));
     }
 
     boolean rememberSkipped() {
@@ -299,7 +299,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             return views.noLease(command.key(), 0);
         }
         if (table.state.level >= LockTable.LEVEL_5) {
-            lease.attachment = Math.max(lease.attachment, command.attachment());
+            lease.connection = new Lease.Connection(Math.max(lease.connection.number(), command.attachment()), false);
         }
         return renewed(lease, LeaseStatus.RENEWED);
     }
@@ -310,8 +310,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (lease == null) {
             return views.noLease(command.key(), 0);
         }
-        if (lease.attachment == command.attachment()) {
-            lease.isAbandoned = true;
+        if (lease.connection.number() == command.attachment()) {
+            lease.connection = new Lease.Connection(command.attachment(), true);
             deadlines.schedule(lease, Math.min(lease.deadlineMicros(), fromNow(command.delayMicros())));
             // Withdraw the newest request first, so that none is granted because an older one has left its queue.
             for (long number : List.copyOf(lease.requests.descendingKeySet())) {
@@ -363,7 +363,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (due instanceof Lease lease) {
             int work = 1 + lease.session.locks();
             if (!keepsParent(lease)) {
-                SessionEnd ofClient = lease.isAbandoned ? SessionEnd.CRASHED : SessionEnd.EXPIRED;
+                SessionEnd ofClient = lease.connection.isAbandoned() ? SessionEnd.CRASHED : SessionEnd.EXPIRED;
                 end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : ofClient, null);
             }
             return work;
@@ -519,7 +519,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     private void renew(Lease lease) {
-        lease.isAbandoned = false;
+        if (lease.connection.isAbandoned()) {
+            lease.connection = new Lease.Connection(lease.connection.number(), false);
+        }
         deadlines.schedule(lease, fromNow(lease.ttlMicros));
     }
 

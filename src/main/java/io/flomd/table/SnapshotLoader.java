@@ -243,8 +243,7 @@ final class SnapshotLoader {
         if (lease == null || table.state.level < LockTable.LEVEL_5) {
             throw in.damaged("this attachment follows no lease of table level 5");
         }
-        lease.attachment = in.readLong();
-        lease.isAbandoned = in.readBoolean();
+        lease.connection = new Lease.Connection(in.readLong(), in.readBoolean());
     }
 
     private void readLeaseRequest(SnapshotReader in) {

@@ -262,12 +262,12 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeLong(lease.order);
         out.writeLong(lease.deadlineMicros());
         lease.ended.write(out);
-        if (lease.attachment != 0) {
+        if (lease.connection.number() != 0) {
             out.writeByte(LEASE_ATTACHMENT);
-            out.writeLong(lease.attachment);
-            out.writeBoolean(lease.isAbandoned);
+            out.writeLong(lease.connection.number());
+            out.writeBoolean(lease.connection.isAbandoned());
         }
-        for (Lease.EndReason reason : lease.endReasons) {
+        for (Lease.EndReason reason : lease.ended.reasons) {
             out.writeByte(END_REASON);
             out.writeLong(reason.request());
             out.writeText(reason.text());

@@ -40,6 +40,17 @@ public record LeaseRequestAttributes(
         this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, false, null);
     }
 
+    public LeaseRequestAttributes(
+            @Nullable String secret,
+            @Nullable Long ttlMillis,
+            long request,
+            long limitMillis,
+            long holdMillis,
+            long keepMillis,
+            boolean isDetached) {
+        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, isDetached, null);
+    }
+
     public static LeaseRequestAttributes ofDetached(String secret, @Nullable Long ttlMillis) {
         return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, true, null);
     }

@@ -125,7 +125,7 @@ public final class ArchitectureRules {
             Map.entry("access", Set.of("java..", "io.netty.util")),
             Map.entry("admission", Set.of("java..", "org.slf4j")),
             Map.entry("flomconf", Set.of("java..")),
-            Map.entry("socket", Set.of("java..", "io.netty..")),
+            Map.entry("socket", Set.of("java..", "javax.net.ssl", "io.netty..")),
             Map.entry("journal", Set.of("java..", "org.slf4j")),
             Map.entry("signal", Set.of("java..")),
             Map.entry("cli", Set.of("java..", "javax.."))));

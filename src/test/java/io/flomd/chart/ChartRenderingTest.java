@@ -110,12 +110,14 @@ class ChartRenderingTest {
 
     @ParameterizedTest
     @MethodSource("modes")
-    void exposesOnlyTheLockPortExternally(String mode) {
+    void exposesHttpExternallyOnlyWithTlsAndTokens(String mode) {
+        List<String> expected =
+                Chart.values(mode).contains("clientsSecret:") ? List.of("locks", "http") : List.of("locks");
         assertThat(Chart.render(mode).every(Service.class))
                 .filteredOn(service -> !service.getSpec().getType().equals("ClusterIP"))
                 .allSatisfy(service -> assertThat(service.getSpec().getPorts())
-                        .singleElement()
-                        .matches(port -> port.getName().equals("locks")));
+                        .extracting(port -> port.getName())
+                        .isEqualTo(expected));
     }
 
     @ParameterizedTest

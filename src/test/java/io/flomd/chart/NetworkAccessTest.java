@@ -28,7 +28,7 @@ class NetworkAccessTest {
     void networkPolicyOpensOnlyRequiredPorts() {
         NetworkPolicy policy = Chart.render("guarded").one(NetworkPolicy.class);
         assertThat(portsFor(policy, peer -> inNamespace(peer, "flomd.io/client", "true")))
-                .containsExactly("locks");
+                .containsExactly("locks", "http");
         assertThat(portsFor(policy, peer -> inNamespace(peer, NAMESPACE_NAME, "monitoring")))
                 .containsExactly("management");
         assertThat(portsFor(policy, peer -> inNamespace(peer, NAMESPACE_NAME, "operations")))

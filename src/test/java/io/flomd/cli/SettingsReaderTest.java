@@ -138,7 +138,9 @@ class SettingsReaderTest {
                         FlomConfKey.KILL_AFTER,
                         FlomConfKey.RECONNECT_TIMEOUT,
                         FlomConfKey.HEARTBEAT,
-                        FlomConfKey.LEASE)
+                        FlomConfKey.LEASE,
+                        FlomConfKey.TLS_CHECK_HOST_NAME,
+                        FlomConfKey.TOKEN_FILE)
                 .count();
         assertThat(DEFAULTS.lines().count()).isEqualTo(FlomConfKey.values().length - ours);
     }

@@ -305,7 +305,11 @@ class ClientTlsTest {
                     Duration.ofSeconds(20),
                     Keepalive.DEFAULT,
                     new ConnectAttempt());
-            TlsHandshake handshake = new TlsHandshake(ClientTls.of(good), ClientObserver.NONE);
+            TlsHandshake handshake = new TlsHandshake(
+                    ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", server.port()))
+                            .tls(ClientTls.of(good))
+                            .build(),
+                    ClientObserver.NONE);
             assertThatThrownBy(() -> handshake.over(tcp, "127.0.0.1", Duration.ofNanos(1)))
                     .hasMessageContaining("did not complete within");
         }

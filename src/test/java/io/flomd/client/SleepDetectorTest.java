@@ -83,10 +83,7 @@ class SleepDetectorTest extends ClientFixture {
         }
     }
 
-    /**
-     * When the thread locks again after the sleep, it gets a new lock. The lock from before the sleep must not stay
-     * held at the server.
-     */
+    /** The thread cannot reenter the lock from before the sleep, and that lock must not stay held at the server. */
     @Test
     void losesLockWhenServerIsUnreachableAfterSystemSleep() throws Exception {
         try (FlomClient client = client(false);
@@ -96,9 +93,8 @@ class SleepDetectorTest extends ClientFixture {
             lock.lock();
             place.strand();
             jumpMillis.set(10_000);
-            lock.lock();
+            assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
             place.thaw();
-            lock.unlock();
             assertThatThrownBy(lock::unlock)
                     .isInstanceOf(LockLostException.class)
                     .hasMessageContaining("since this host was suspended");

@@ -87,8 +87,7 @@ class AccessRulesConfigurationTest {
                 "--flom.access.rules[2]=allow what=shutdown principal=ops")) {
             StartTest.awaitLog(context);
             assertThat(output)
-                    .contains(
-                            "flom.access.rules[0, 2] with principal= cannot match any client: this server does not request client certificates");
+                    .contains("flom.access.rules[0, 2] with principal= matches only HTTP clients with a token");
         }
     }
 

@@ -22,8 +22,8 @@ class EffectiveLimitsTest {
     private static final FlomProperties.Http HTTP =
             new FlomProperties.Http(List.of(), 8, 256, Duration.ofMinutes(1), Duration.ofSeconds(1));
 
-    private static final FlomProperties.Lease LEASES =
-            new FlomProperties.Lease(Duration.ofSeconds(1), Duration.ofDays(1), Duration.ofDays(7), 1_000);
+    private static final FlomProperties.Lease LEASES = new FlomProperties.Lease(
+            Duration.ofSeconds(1), Duration.ofDays(1), Duration.ofDays(7), 1_000, Duration.ofSeconds(1));
 
     static {
         try (ConfigurableApplicationContext context = Bound.run()) {
@@ -59,7 +59,7 @@ class EffectiveLimitsTest {
     void doesNotScaleConnectionAndLockLimitsBeyondFixedMaximumOnHugeHeap() {
         EffectiveLimits limits = of(500_000);
         assertThat(limits.lockLimits().get(TableLimit.WAITERS_PER_RESOURCE)).isEqualTo(200_000);
-        assertThat(limits.lockLimits().get(TableLimit.LOCKS_PER_SESSION)).isEqualTo(10_000);
+        assertThat(limits.lockLimits().get(TableLimit.LOCKS_PER_SESSION)).isEqualTo(20_000);
         assertThat(limits.lockLimits().get(TableLimit.TIMESTAMP_ELEMENTS)).isEqualTo(100_000);
         assertThat(limits.maxConnections()).isEqualTo(10_000);
     }

@@ -8,6 +8,7 @@ import io.flomd.observability.Meters;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -219,6 +222,29 @@ class ServerTlsTest {
         } else {
             assertThatThrownBy(properties::check).hasMessageContaining(problem);
         }
+    }
+
+    @Test
+    void refusesBundleWithoutTruststoreIfClientsNeedCertificates() {
+        SslStoreBundle stores = bundle(new TestAuthority(folder).files("one")).getStores();
+        bundles.registerBundle("locks", SslBundle.of(SslStoreBundle.of(stores.getKeyStore(), null, null)));
+        assertThatThrownBy(() -> start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5))))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("the bundle has no truststore");
+    }
+
+    @Test
+    void appliesProtocolsAndCiphersOfBundle() {
+        SslStoreBundle stores = bundle(new TestAuthority(folder).files("one")).getStores();
+        bundles.registerBundle(
+                "locks",
+                SslBundle.of(
+                        stores, SslBundleKey.NONE, SslOptions.of(Set.of("TLS_AES_256_GCM_SHA384"), Set.of("TLSv1.3"))));
+        SSLEngine engine = start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5)))
+                .context()
+                .newEngine(ByteBufAllocator.DEFAULT);
+        assertThat(engine.getEnabledProtocols()).containsExactly("TLSv1.3");
+        assertThat(engine.getEnabledCipherSuites()).containsExactly("TLS_AES_256_GCM_SHA384");
     }
 
     private double reloads(String outcome) {

@@ -82,7 +82,8 @@ class StartTest {
             awaitLog(context);
             assertThat(output.getOut().lines().filter(line -> line.contains(" INFO ") || line.contains(" WARN ")))
                     .filteredOn(line -> !line.contains("joined multicast group"))
-                    .hasSize(8)
+                    .hasSize(9)
+                    .anyMatch(line -> line.contains("read settings from ") && line.endsWith("application.yml"))
                     .anyMatch(line -> line.contains("locks do not survive a restart"))
                     .allMatch(line -> line.length() < 250)
                     .anyMatch(line -> line.contains("limits are sized for a heap of "))
@@ -92,6 +93,13 @@ class StartTest {
                     .anyMatch(line -> line.contains("HTTP on 127.0.0.1 port " + httpPort(context)))
                     .anyMatch(line -> line.endsWith("flom --console --show-url=http://127.0.0.1:" + httpPort(context)))
                     .anyMatch(line -> line.contains("flomd ") && line.contains(" is up after "));
+        }
+    }
+
+    @Test
+    void startsDeadlockDetectionDespiteLazyInitialization() {
+        try (ConfigurableApplicationContext context = start(NO_HTTP, "--spring.main.lazy-initialization=true")) {
+            assertThat(context.getBeanFactory().getSingletonNames()).contains("deadlockReports");
         }
     }
 

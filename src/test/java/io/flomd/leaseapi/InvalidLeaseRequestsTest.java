@@ -76,7 +76,8 @@ class InvalidLeaseRequestsTest {
                 "ttl",
                 "name",
                 "under",
-                "kind"
+                "kind",
+                "owner"
             })
     void rejectsInvalidValuesOfEachParameter(String parameter) {
         String others = parameter.equals("resource") ? "" : "resource=/a&";

@@ -132,7 +132,7 @@ class LeaseParametersTest {
         assertThat(put("1", ends, SECRET).status()).isEqualTo(200);
         assertThat(put("1", "resource=a&ttl=24h&wait=0", SECRET).status()).isEqualTo(200);
         assertThat(put("1", "resource=a&wait=8d", SECRET).body().get("allowed").asString())
-                .isEqualTo("0 to 7d, with a unit: 500ms, 30s, 10m, 2h, 1d");
+                .isEqualTo("0 to 7d, with a unit: 500ms, 30s, 10m, 2h, 1d, or forever");
     }
 
     @ParameterizedTest

@@ -23,7 +23,7 @@ class LeaseResponsesTest {
     @Test
     void returnsErrorWhenServerCannotTellWhetherLeaseRequestWasApplied() {
         Stream<Consumer<LeaseReply>> answers = Stream.of(
-                reply -> LeaseResponses.lease(reply, null, List.of()),
+                reply -> LeaseResponses.lease(reply, null, List.of(), null),
                 LeaseResponses::ended,
                 LeaseResponses::released,
                 reply -> {

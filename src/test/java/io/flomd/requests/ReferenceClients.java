@@ -347,7 +347,13 @@ final class ReferenceClients {
             requests.disconnect(request);
             return state == State.HELD;
         }
-        boolean isAborted = state == State.WAITING || (state == State.LOST && ask.has(Flag.TERMINATE));
+        // flom fails if the loss of the lock prevents it from recording the success of its command.
+        boolean recordsSuccess = !step.fails()
+                && (ask.has(Flag.KEEP_IF_SUCCESS)
+                        || ask.parts().stream()
+                                .anyMatch(part -> ResourceName.of(part.name()).isTransactional()));
+        boolean isAborted =
+                state == State.WAITING || (state == State.LOST && (ask.has(Flag.TERMINATE) || recordsSuccess));
         request.become(
                 State.OVER,
                 ask.via().isCommand() ? Result.of("exit " + (isAborted ? 99 : step.fails() ? 1 : 0)) : null);

@@ -49,7 +49,7 @@ class RequestScriptTest {
             tcp-keepalive-intvl tcp-keepalive-probes heartbeat reconnect-timeout tls-certificate tls-private-key \
             tls-ca-certificate tls-check-peer-id ignore-signal signal-list daemon-trace-file command-trace-file \
             append-trace-file quiesce-exit immediate-exit unique-id debug-feature show json mine watch console release \
-            show-url help-all kill-mode replace give-back""";
+            show-url help-all kill-mode replace give-back tls-check-host-name token-file""";
 
     /** Options of the flom command that are used by steps other than {@link Ask}. */
     private static final List<String> COMMAND_STEPS = List.of("extend", "release-key");
@@ -58,7 +58,8 @@ class RequestScriptTest {
      * HTTP parameters that are not request options: they identify the lease, the request or its resources, or are only
      * informational.
      */
-    private static final List<String> OTHER_PARAMETERS = List.of("Flom-Lease", "number", "name", "traceparent", "kind");
+    private static final List<String> OTHER_PARAMETERS =
+            List.of("Flom-Lease", "number", "name", "traceparent", "kind", "owner");
 
     private static final Party.Relatives RELATIVES =
             new Party.Relatives(List.of(new Result.Lock("alpha", 1, null)), "key", List.of(), List.of());

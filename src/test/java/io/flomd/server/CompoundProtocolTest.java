@@ -155,4 +155,22 @@ class CompoundProtocolTest {
         assertThat(other.send(message(lease + "detached=\"1\"", none)).receive())
                 .contains("state=\"lost\"", "reason=\"urgent\"");
     }
+
+    @Test
+    @Rule("LK-382")
+    void endsAttachedLeaseEarlyWhenItsConnectionClosesUnannounced() {
+        String attach = "attach=\"1@127.0.0.1:" + client.localPort() + "\"";
+        client.send(message(
+                        "lease=\"" + SECRET + "\" ttl=\"3600000\"",
+                        "name=\"" + base64("are-you-there") + "\" " + attach))
+                .receive();
+        assertThat(client.send(request("a", "mode=\"5\" create=\"1\" request=\"1\""))
+                        .receive())
+                .contains("rc=\"0\"");
+        assertThat(other.lock("a")).contains("rc=\"1\"");
+
+        client.close();
+
+        assertThat(other.receive()).contains("rc=\"0\"");
+    }
 }

@@ -52,9 +52,12 @@ class LockTableModelTest {
     void matchesReferenceModelWhenClientsCrash() {
         Seeds.check(
                 TRACES_WITH_LEASES,
-                random -> LeaseTraces.withCrashes(
-                        random.nextBoolean() ? LeaseTraces.mixed(random) : CompoundTraces.of(random), random),
+                random -> LeaseTraces.withCrashes(LeaseTraces.mixed(random), random),
                 LockTableModelTest::agreesWithReference);
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withCrashes(CompoundTraces.of(random), random),
+                LockTableModelTest::agreesOnCompoundRequests);
     }
 
     @Test
@@ -102,24 +105,25 @@ class LockTableModelTest {
 
     @Test
     void matchesReferenceModelOnRandomRequestsThatCombineAllOptions() {
-        Seeds.check(COMPOUND_TRACES, CompoundTraces::of, trace -> {
-            LockTable table = trace.newTable();
-            ReferenceLockTable reference = trace.newReference();
-            List<LockCommand> commands = new ArrayList<>(trace.commands());
-            commands.addAll(trace.closing());
-            for (LockCommand command : commands) {
-                List<LockEffect> effects = table.apply(command).stream()
-                        .map(LockTableModelTest::withoutExplanation)
-                        .toList();
-                assertEquals(reference.apply(command), effects, () -> "effects of " + command);
-                assertEquals(reference.view(), WholeTable.view(table), () -> "view after " + command);
-                assertEquals(
-                        reference.nextDeadlineMicros(), table.nextDeadlineMicros(), () -> "deadline after " + command);
-                for (LeaseKey key : table.leaseKeys(null, Integer.MAX_VALUE)) {
-                    assertEquals(reference.lease(key), table.lease(key), () -> "lease after " + command);
-                }
+        Seeds.check(COMPOUND_TRACES, CompoundTraces::of, LockTableModelTest::agreesOnCompoundRequests);
+    }
+
+    private static void agreesOnCompoundRequests(Trace trace) {
+        LockTable table = trace.newTable();
+        ReferenceLockTable reference = trace.newReference();
+        List<LockCommand> commands = new ArrayList<>(trace.commands());
+        commands.addAll(trace.closing());
+        for (LockCommand command : commands) {
+            List<LockEffect> effects = table.apply(command).stream()
+                    .map(LockTableModelTest::withoutExplanation)
+                    .toList();
+            assertEquals(reference.apply(command), effects, () -> "effects of " + command);
+            assertEquals(reference.view(), WholeTable.view(table), () -> "view after " + command);
+            assertEquals(reference.nextDeadlineMicros(), table.nextDeadlineMicros(), () -> "deadline after " + command);
+            for (LeaseKey key : table.leaseKeys(null, Integer.MAX_VALUE)) {
+                assertEquals(reference.lease(key), table.lease(key), () -> "lease after " + command);
             }
-        });
+        }
     }
 
     /** Removes the explanation from a refusal, because the reference table does not produce one. */

@@ -41,6 +41,14 @@ class LockTableReplicaTest {
     }
 
     @Test
+    void restoresAttachedAndAbandonedLeases() {
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withCrashes(LeaseTraces.mixed(random), random),
+                LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
     void restoredTableMatchesOriginalWhenRequestsHaveOptions() {
         Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, LockTableReplicaTest::survivesRestoring);
     }

@@ -52,6 +52,7 @@ class ApiAccessTest {
             PUT    | /api/v1/lease/locks/1/take-over   | 401       | 401            | 403    | 403    | 400
             DELETE | /api/v1/lease/locks/1             | 400       | 401            | 403    | 400    | 400
             GET    | /api/v1/lease/events              | 400       | 401            | 403    | 400    | 400
+            POST   | /api/v1/lease/holder              | 400       | 401            | 403    | 400    | 400
             GET    | /locks                            | 200       | 401            | 200    | 403    | 200
             GET    | /locks/a                          | 200       | 401            | 200    | 403    | 200
             GET    | /actuator/health                  | 404       | 404            | 404    | 404    | 404

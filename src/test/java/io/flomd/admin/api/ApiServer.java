@@ -56,6 +56,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.server.reactive.HttpHandler;
 import org.springframework.http.server.reactive.ReactorHttpHandlerAdapter;
@@ -216,7 +217,12 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                         peer,
                         new BrowserSecurityFilter(List.of(), this),
                         new CredentialFilter(tokens, new LoopbackTrust(true, "here"), guesses, null, this),
-                        new RoleFilter(new ManagementPath("/actuator"), List.of(), this))
+                        new RoleFilter(
+                                new ManagementPath("/actuator"),
+                                Stream.of("health", "info", "prometheus")
+                                        .map(id -> new RoleFilter.Endpoint(id, id, false))
+                                        .toList(),
+                                this))
                 .build();
     }
 
