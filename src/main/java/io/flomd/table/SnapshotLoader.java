@@ -180,6 +180,7 @@ final class SnapshotLoader {
                     TableSnapshot.PRINCIPAL,
                     TableSnapshot.LOST,
                     TableSnapshot.LEASE,
+                    TableSnapshot.LEASE_ATTACHMENT,
                     TableSnapshot.END_REASON,
                     TableSnapshot.COMPOUND,
                     TableSnapshot.COMPOUND_TIMES,

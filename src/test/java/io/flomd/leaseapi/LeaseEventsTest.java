@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the event stream of a lease. An open stream keeps the lease alive. */
-@Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LeaseEventsTest {
     private final ApiServer server = new ApiServer();
     private final String secret = UUID.randomUUID().toString();
@@ -57,7 +57,7 @@ class LeaseEventsTest {
         server.askLease(ben, "DELETE", "/locks/1", "");
         assertComes("data: {\"number\":3,\"resource\":\"/a\",\"token\"");
         server.askLease(secret, "PUT", "/locks/4", "resource=/b&hold=1ms");
-        assertComes("data: {\"number\":4,\"resource\":\"/b\",\"reason\":\"expired\"}");
+        assertComes("data: {\"number\":4,\"resource\":\"/b\",\"reason\":\"expired\",\"loss\":\"expired\"}");
         server.askLease(secret, "DELETE", "", "");
         assertComes("event: ended");
     }

@@ -217,7 +217,7 @@ class CommandCodecTest {
     void randomCommandsSurviveRoundTrip() {
         Seeds.check(
                 TRACES,
-                LeaseTraces::mixed,
+                random -> LeaseTraces.withCrashes(LeaseTraces.mixed(random), random),
                 trace -> trace.commands()
                         .forEach(command -> assertThat(CommandCodec.read(CommandCodec.write(command)))
                                 .isEqualTo(command)));
