@@ -40,7 +40,8 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void tellsCommandWhichElementOfResourceSetWasLocked() throws Exception {
-        assertThat(script.run("flom -r a.b.c -- sh -c 'echo \"$FLOM_ELEMENT $FLOM_RESOURCE $*\"' x 'y  z'"))
+        assertThat(script.run(
+                        "flom --name-hint=no -r a.b.c -- sh -c 'echo \"$FLOM_ELEMENT $FLOM_RESOURCE $*\"' x 'y  z'"))
                 .isEqualTo(new CommandRun(0, "a a.b.c y  z a\n", ""));
     }
 

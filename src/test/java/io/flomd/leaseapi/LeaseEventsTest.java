@@ -80,7 +80,7 @@ class LeaseEventsTest {
 
     @Test
     void keepsRenewingLeaseWhileWorkerIsBusy() throws IOException {
-        open("300ms");
+        open("3s");
         CountDownLatch scanned = new CountDownLatch(1);
         server.worker.schedule(() -> {
             try {

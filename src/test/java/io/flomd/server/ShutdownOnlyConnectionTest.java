@@ -39,7 +39,7 @@ class LateConnectionTest {
     void acceptsShutdownMessageThatArrivesInFragments() {
         drain();
         try (TestClient late = server.connect()) {
-            for (String piece : SHUTDOWN.split("(?<= )")) {
+            for (String piece : SHUTDOWN.split("(?<= )", -1)) {
                 late.send(piece);
             }
             assertThat(late.receive()).isEqualTo("<EOF>");
