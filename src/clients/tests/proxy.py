@@ -119,7 +119,10 @@ class _Handler(BaseHTTPRequestHandler):
         of_lock = {"PUT": "acquire", "DELETE": "release"}
         of_lease = {"POST": "open", "PUT": "renew", "DELETE": "end"}
         operation = (of_lock if "/locks/" in self.path else of_lease)[self.command]
-        self.server.seen.append(Seen(operation, self.headers["Flom-Lease"]))
+        if self.path.endswith("/holder"):
+            operation = "holder"
+        else:
+            self.server.seen.append(Seen(operation, self.headers["Flom-Lease"]))
         pending = self.server.pending.get(operation)
         fault = pending.pop(0) if pending else self.server.always
         if operation == "acquire" and json.loads(body).get("poll") != "0ms":

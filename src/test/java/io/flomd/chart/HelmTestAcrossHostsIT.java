@@ -53,7 +53,7 @@ class HelmTestAcrossHostsIT {
     /** Uses the TLS example, with a certificate like the one that cert-manager would issue. */
     @Test
     void helmTestPassesWithTls() throws IOException {
-        RenderedChart chart = Chart.render("tls");
+        RenderedChart chart = Chart.render("mutual-tls");
         Certificate.Spec wanted = chart.one(Certificate.class).getSpec();
         try (PodsOnHosts pods = new PodsOnHosts(chart, folder, Map.of(wanted.secretName(), certificate(wanted)))) {
             assertThat(pods.helmTest("10.77.0.9")).contains("flomd works", "status 0");
