@@ -160,7 +160,7 @@ final class DataDirectory implements AutoCloseable {
 
     private void requireNoOtherMembers() throws IOException {
         UUID cluster = record.cluster();
-        boolean isAlone = cluster != null && record.state() == NodeRecord.State.MEMBER
+        boolean isAlone = (cluster != null && record.state() == NodeRecord.State.MEMBER)
                 ? new LogFolder(logOf(cluster)).voters().size() <= 1
                         && record.founders().size() == 1
                 : !record.hasLog()

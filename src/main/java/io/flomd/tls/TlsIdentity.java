@@ -39,7 +39,7 @@ public record TlsIdentity(List<X509Certificate> chain, PrivateKey key, List<X509
         return load(files, true);
     }
 
-    /** @param trustsPeers false if peers are not asked for certificates, so that no authorities are read */
+    /** Loads the files. The authorities are read only if {@code trustsPeers} is true. */
     public static TlsIdentity load(TlsFiles files, boolean trustsPeers) throws TlsFileException {
         List<X509Certificate> chain = PemFile.certificates(files.certificate(), TlsFileException.Role.CERTIFICATE);
         PrivateKey key = PemFile.privateKey(files.privateKey());
