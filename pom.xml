@@ -588,7 +588,6 @@
             <configuration>
               <target>
                 <ant antfile="src/build/build.xml" target="commit"/>
-                <ant antfile="src/build/aot.xml" target="clean"/>
               </target>
             </configuration>
           </execution>
@@ -602,7 +601,6 @@
               <target>
                 <property name="spring-boot.version" value="${project.parent.version}"/>
                 <ant antfile="src/build/build.xml" target="jars" inheritRefs="true"/>
-                <ant antfile="src/build/aot.xml" target="generate" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>

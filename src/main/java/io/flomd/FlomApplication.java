@@ -1,6 +1,5 @@
 package io.flomd;
 
-import io.flomd.config.AotSelection;
 import io.flomd.config.FlomConfiguration;
 import io.flomd.config.ProcessSettings;
 import io.flomd.config.ServiceHelp;
@@ -62,10 +61,7 @@ public class FlomApplication {
         }
         ProcessSettings.followMovedHosts();
         try {
-            run(AotSelection.hasClassPathOfBuild(), args);
-        } catch (SpringApplication.AbandonedRunException abandoned) {
-            // Spring's AOT processor calls this method during the build, and throws this exception to abort it.
-            throw abandoned;
+            run(args);
         } catch (RuntimeException | Error failure) {
             // Report the failure like an uncaught exception, then exit, because threads that are already running would
             // keep the process alive.
@@ -75,19 +71,11 @@ public class FlomApplication {
         }
     }
 
-    /**
-     * Starts the service. When a signal stops it, the process exits with status 0.
-     *
-     * @param mayUseAot whether the class path is that of the packaged service, see {@link AotSelection}
-     */
-    static ConfigurableApplicationContext run(boolean mayUseAot, String... args) {
+    /** Starts the service. When a signal stops it, the process exits with status 0. */
+    static ConfigurableApplicationContext run(String... args) {
         ProcessSettings.exitInOrder();
         SpringApplication application = new SpringApplication(FlomApplication.class);
-        // Spring finds the generated bean definitions by the name of this class.
-        application.setMainApplicationClass(FlomApplication.class);
-        if (mayUseAot) {
-            application.addListeners(new AotSelection());
-        }
+
         if (ProcessSettings.isStartedByFlom()) {
             application.addListeners(new WebServerPortFileWriter());
         }

@@ -44,17 +44,14 @@ public final class TrainingRun {
         } finally {
             FileSystemUtils.deleteRecursively(data);
         }
-        // The standalone server runs last, because once Spring has switched to the generated bean definitions, it uses
-        // them for the rest of the process.
+
         try (ConfigurableApplicationContext server =
-                FlomApplication.run(true, settings("--flom.cluster.members=", "--flom.cluster.data-directory="))) {
+                FlomApplication.run(settings("--flom.cluster.members=", "--flom.cluster.data-directory="))) {
             exercise(server);
         }
     }
 
-    /**
-     * Runs three nodes in order to load the classes used by a leader, by a follower, and by a start without Spring AOT.
-     */
+    /** Runs three nodes in order to load the classes used by a leader and by a follower. */
     private static void runCluster(Path data) throws IOException, InterruptedException {
         String members;
         try (ServerSocket first = new ServerSocket(0);
@@ -75,13 +72,11 @@ public final class TrainingRun {
 
     private static ConfigurableApplicationContext startNode(String name, String members, String secret, Path data)
             throws IOException {
-        return FlomApplication.run(
-                false,
-                settings(
-                        "--flom.cluster.members=" + members,
-                        "--flom.cluster.node=" + name,
-                        "--flom.cluster.secret=" + secret,
-                        "--flom.cluster.data-directory=" + data.resolve(name)));
+        return FlomApplication.run(settings(
+                "--flom.cluster.members=" + members,
+                "--flom.cluster.node=" + name,
+                "--flom.cluster.secret=" + secret,
+                "--flom.cluster.data-directory=" + data.resolve(name)));
     }
 
     private static void exercise(ConfigurableApplicationContext service) throws IOException, InterruptedException {

@@ -41,9 +41,12 @@ public final class ListingLimit implements WebFilter {
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
         PathContainer path = exchange.getRequest().getPath().pathWithinApplication();
-        return listings.stream().anyMatch(listing -> listing.matches(path))
-                ? Mono.defer(() -> limited(exchange, chain))
-                : chain.filter(exchange);
+        for (PathPattern listing : listings) {
+            if (listing.matches(path)) {
+                return Mono.defer(() -> limited(exchange, chain));
+            }
+        }
+        return chain.filter(exchange);
     }
 
     private Mono<Void> limited(ServerWebExchange exchange, WebFilterChain chain) {

@@ -26,6 +26,7 @@ import io.flomd.server.EventLoops;
 import io.flomd.server.SocketTransport;
 import io.flomd.text.EscapedText;
 import io.flomd.web.ApiMeters;
+import io.flomd.web.ApiRoutes;
 import io.flomd.web.BrowserSecurityFilter;
 import io.flomd.web.HttpConnectionLimiter;
 import io.flomd.web.MalformedRequestFilter;
@@ -309,7 +310,12 @@ class HttpConfiguration {
     }
 
     @Bean
-    RouterFunction<ServerResponse> apiRoutes(
+    RouterFunction<ServerResponse> unmatchedApiRequests(ApiRoutes routes) {
+        return routes.unmatched();
+    }
+
+    @Bean
+    ApiRoutes apiRoutes(
             LockEngine engine,
             EngineClock clock,
             Journal journal,
@@ -324,21 +330,20 @@ class HttpConfiguration {
             ObjectProvider<RequestTraces> traces,
             Scheduler apiScheduler) {
         return LockApi.routes(
-                        engine,
-                        clock,
-                        journal,
-                        pendingRevocations,
-                        facts,
-                        listener,
-                        cluster == null ? null : cluster.part(),
-                        admin.maxEventStreams(),
-                        new LeaseSettings(
-                                leases.bounds(),
-                                descriptors.forPolls(),
-                                access,
-                                traces.getIfAvailable(() -> RequestTraces.NONE)),
-                        apiScheduler)
-                .functions();
+                engine,
+                clock,
+                journal,
+                pendingRevocations,
+                facts,
+                listener,
+                cluster == null ? null : cluster.part(),
+                admin.maxEventStreams(),
+                new LeaseSettings(
+                        leases.bounds(),
+                        descriptors.forPolls(),
+                        access,
+                        traces.getIfAvailable(() -> RequestTraces.NONE)),
+                apiScheduler);
     }
 
     @Bean

@@ -1,6 +1,5 @@
 package io.flomd.config;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import io.flomd.engine.LockEngine;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -38,8 +37,6 @@ final class MemoryRelease implements AutoCloseable {
     static final long MAX_TABLE_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryRelease.class);
-    private static final String MIN_FREE = "MinHeapFreeRatio";
-    private static final String MAX_FREE = "MaxHeapFreeRatio";
 
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-memory", true));
@@ -67,23 +64,8 @@ final class MemoryRelease implements AutoCloseable {
         return release;
     }
 
-    /**
-     * Runs a full garbage collection that shrinks the heap. The JVM normally keeps a reserve of free heap, which makes
-     * collections rare under load. This method lowers that reserve to almost nothing for the one collection.
-     */
     private static void collectAndShrink() {
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        String min = jvm.getVMOption(MIN_FREE).getValue();
-        String max = jvm.getVMOption(MAX_FREE).getValue();
-        // Lower the minimum first, because the JVM rejects a maximum that is below the minimum.
-        jvm.setVMOption(MIN_FREE, "0");
-        jvm.setVMOption(MAX_FREE, "10");
-        try {
-            System.gc();
-        } finally {
-            jvm.setVMOption(MAX_FREE, max);
-            jvm.setVMOption(MIN_FREE, min);
-        }
+        System.gc();
         trimNativeHeap();
     }
 

@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -31,11 +31,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.env.Environment;
 
-/**
- * Reports the status of the service to systemd, if systemd requests it. If systemd does not, the bean methods return
- * null. They cannot be conditional beans, because {@link AotSelection} requires a fixed set of beans.
- */
+/** Reports the status of the service to systemd, if systemd requests it. */
 @Configuration(proxyBeanMethods = false)
+@ConditionalOnProperty(SystemdConfiguration.SOCKET)
 class SystemdConfiguration {
     /** The environment variable that systemd sets when it expects status reports. */
     static final String SOCKET = "NOTIFY_SOCKET";
@@ -43,44 +41,29 @@ class SystemdConfiguration {
     private static final Duration REPORT_INTERVAL = Duration.ofMillis(500);
 
     @Bean
-    @Nullable
     NotifySocket notifySocket(Environment environment) {
-        String path = environment.getProperty(SOCKET);
-        return path == null ? null : new NotifySocket(path);
+        return new NotifySocket(environment.getRequiredProperty(SOCKET));
     }
 
     @Bean
-    @Nullable
     SystemdReports systemdReports(
-            @Nullable NotifySocket socket,
-            LockServiceHealth health,
-            ServerProperties server,
-            FlomProperties.Http http) {
-        return socket == null
-                ? null
-                : new SystemdReports(
-                        socket::send, health::status, server.drainTimeout().plus(http.stopTimeout()));
+            NotifySocket socket, LockServiceHealth health, ServerProperties server, FlomProperties.Http http) {
+        return new SystemdReports(
+                socket::send, health::status, server.drainTimeout().plus(http.stopTimeout()));
     }
 
     @Bean
-    ApplicationListener<ApplicationReadyEvent> reportsOfTheStart(
-            @Nullable NotifySocket socket, @Nullable SystemdReports reports) {
+    ApplicationListener<ApplicationReadyEvent> reportsOfTheStart(NotifySocket socket, SystemdReports reports) {
         return ready -> {
-            if (socket != null && reports != null) {
-                long upNanos = System.nanoTime();
-                socket.repeat(() -> reports.report(Duration.ofNanos(System.nanoTime() - upNanos)), REPORT_INTERVAL);
-            }
+            long upNanos = System.nanoTime();
+            socket.repeat(() -> reports.report(Duration.ofNanos(System.nanoTime() - upNanos)), REPORT_INTERVAL);
         };
     }
 
     /** Reports the shutdown. Spring publishes this event before it stops any component. */
     @Bean
-    ApplicationListener<ContextClosedEvent> reportOfTheEnd(@Nullable SystemdReports reports) {
-        return closed -> {
-            if (reports != null) {
-                reports.end();
-            }
-        };
+    ApplicationListener<ContextClosedEvent> reportOfTheEnd(SystemdReports reports) {
+        return closed -> reports.end();
     }
 
     /** Reports start, state and shutdown to systemd, for a unit with {@code Type=notify}. Thread-safe. */

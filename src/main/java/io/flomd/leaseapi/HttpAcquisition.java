@@ -80,18 +80,17 @@ final class HttpAcquisition {
     /** @param polls limits how many HTTP requests may wait for a lock at the same time */
     Mono<ApiRoute.Reply> run(ConcurrencyLimit polls) {
 
-        boolean isSequential = call.severalLocks(number).isResponsibleFor(wanted);
-        LockTimes times = admit(isSequential);
-
-        ObjLongConsumer<AcquireRequest> beforeSubmit = traceAndAudit();
+        ClientRequest.Plan plan = new ClientRequest(call, number).plan(wanted);
+        LockTimes times = admit(plan.submitted());
         Duration maxPoll = request.find(LeaseParameters.POLL).orElse(DEFAULT_POLL);
         Duration poll = wanted.mayWait() ? maxPoll : Duration.ZERO;
-        Mono<List<LeaseReply>> submitted = isSequential
-                ? call.severalLocks(number).acquire(wanted.locks(), times, poll, beforeSubmit)
-                : submit(times, poll, beforeSubmit).map(List::of);
+        Mono<List<LeaseReply>> submitted = plan.submitter().submit(times, poll, traceAndAudit());
         Mono<List<LeaseReply>> replies =
                 poll.isZero() ? submitted : polls.limit(submitted.flux()).singleOrEmpty();
-        return openLeaseIfRequested().then(replies).map(this::respond);
+        return request.find(parameters.ttl)
+                .map(ttl -> openLease(ttl).then(replies))
+                .orElse(replies)
+                .map(this::respond);
     }
 
     /**
@@ -99,10 +98,7 @@ final class HttpAcquisition {
      *
      * @throws ApiProblem if the request is not admitted
      */
-    private LockTimes admit(boolean isSequential) {
-        // SeveralLocks needs table level 3, as requests with options do. Below that level, the lease would mistake the
-        // very high request numbers that it generates for the client's own.
-        AcquireRequest submitted = isSequential ? wanted.locks().get(0).with(SeveralLocks.OPTIONS) : wanted;
+    private LockTimes admit(AcquireRequest submitted) {
         Verdict verdict = new Admission(engine, settings.access(), settings.bounds())
                 .ofLease(call.subject(), wanted, submitted, terms);
         if (verdict instanceof Verdict.Admitted admitted) {
@@ -127,15 +123,8 @@ final class HttpAcquisition {
         };
     }
 
-    /**
-     * Opens or renews the lease if the request specifies a time to live. It never shortens that time, because the
-     * lease's other locks rely on it.
-     */
-    private Mono<Void> openLeaseIfRequested() {
-        Duration ttl = request.find(parameters.ttl).orElse(null);
-        if (ttl == null) {
-            return Mono.empty();
-        }
+    /** Opens or renews the lease. It never shortens the time to live, because the lease's other locks rely on it. */
+    private Mono<Void> openLease(Duration ttl) {
         return call.open(ttl, false)
                 .doOnNext(reply -> {
                     LeaseResponses.requireOpen(reply);
@@ -148,25 +137,6 @@ final class HttpAcquisition {
                 .then();
     }
 
-    /**
-     * Submits the request. The keep time of a request that may wait is added only once the lock is granted and its
-     * client is still connected, so that a client that has died in the queue starts none.
-     */
-    private Mono<LeaseReply> submit(LockTimes times, Duration poll, ObjLongConsumer<AcquireRequest> beforeSubmit) {
-        return Mono.defer(() -> {
-            call.severalLocks(number).checkIsUnused();
-            beforeSubmit.accept(wanted, number);
-            if (times.keepMicros() == 0 || !wanted.mayWait()) {
-                return call.acquire(number, wanted, times, poll);
-            }
-            return call.acquire(number, wanted, new LockTimes(times.waitMicros(), times.holdMicros(), 0), poll)
-                    .flatMap(reply -> reply.status() == LeaseStatus.HELD
-                            ? call.acquire(number, wanted, times, Duration.ZERO)
-                            : Mono.just(reply));
-        });
-    }
-
-    /** @param replies one reply, or one for each lock that {@link SeveralLocks} has requested */
     private ApiRoute.Reply respond(List<LeaseReply> replies) {
         LeaseReply last = replies.get(replies.size() - 1);
         if (last.status() == LeaseStatus.HELD) {
@@ -187,7 +157,7 @@ final class HttpAcquisition {
                 && !last.locks().get(0).options().takesOver()) {
             throw ApiProblem.of(
                     ProblemType.OTHER_REQUEST,
-                    "request " + SeveralLocks.clientNumber(last.request())
+                    "request " + ClientRequest.numberOf(last.request())
                             + " of this lease is still waiting; use a higher request number");
         }
         return new LeaseResponses(call.clock()).waiting(last, obstacle, resources.warning());

@@ -5,7 +5,6 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
-import io.flomd.observability.MeterNames;
 import io.flomd.table.AcquireRequest;
 import io.flomd.table.LeaseKey;
 import io.flomd.table.LockEffect.LeaseReply;
@@ -20,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Sends commands to a lease on behalf of one HTTP request. The secret in the request's header identifies the lease. */
@@ -93,30 +91,5 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
      */
     Mono<LeaseReply> acquire(long number, AcquireRequest wanted, LockTimes times, Duration poll) {
         return LeaseLongPoll.ask(engine, key, loop(), number, poll, handle -> handle.acquire(number, wanted, times));
-    }
-
-    SeveralLocks severalLocks(long number) {
-        return new SeveralLocks(this, number);
-    }
-
-    /**
-     * Returns the locks that the lease has lost. If such a lock belongs to a request that {@link SeveralLocks} serves,
-     * the other locks of that request are released.
-     */
-    Mono<List<LeaseModel.LostLock>> lost() {
-        List<LeaseReply> lost = engine.query(table -> table.lostLocks(key));
-        return Flux.fromIterable(lost)
-                .map(LeaseReply::request)
-                .filter(SeveralLocks::isPart)
-                .map(SeveralLocks::clientNumber)
-                .distinct()
-                .concatMap(number -> severalLocks(number).release())
-                .then(Mono.just(lost.stream()
-                        .map(lock -> new LeaseModel.LostLock(
-                                SeveralLocks.clientNumber(lock.request()),
-                                MeterNames.of(lock.status()),
-                                endReason(lock.request())))
-                        .distinct()
-                        .toList()));
     }
 }

@@ -166,12 +166,12 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                 "granted",
                 null,
                 new LeaseModel.LeaseEvent(
-                        SeveralLocks.clientNumber(number), name.text(), Long.toString(token), element, null, null));
+                        ClientRequest.numberOf(number), name.text(), Long.toString(token), element, null, null));
     }
 
     private static String event(
             String kind, @Nullable Long number, @Nullable String resource, @Nullable String reason) {
-        Long ofClient = number == null ? null : SeveralLocks.clientNumber(number);
+        Long ofClient = number == null ? null : ClientRequest.numberOf(number);
         return ServerSentEvents.format(
                 kind, null, new LeaseModel.LeaseEvent(ofClient, resource, null, null, reason, null));
     }
@@ -181,6 +181,6 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                 "lost",
                 null,
                 new LeaseModel.LeaseEvent(
-                        SeveralLocks.clientNumber(number), name.text(), null, null, reason, MeterNames.of(loss)));
+                        ClientRequest.numberOf(number), name.text(), null, null, reason, MeterNames.of(loss)));
     }
 }

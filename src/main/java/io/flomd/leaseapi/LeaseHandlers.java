@@ -40,7 +40,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                         .answersOnEventLoop(request -> {
                             LeaseCall call = LeaseCall.of(engine, clock, request);
                             return call.ask(LeaseHandle::renew)
-                                    .flatMap(reply -> call.lost()
+                                    .flatMap(reply -> ClientRequest.lost(call)
                                             .map(lost -> LeaseResponses.lease(
                                                     reply,
                                                     null,
@@ -76,7 +76,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         call.checkNotDraining(0);
         Duration ttl = request.find(parameters.ttl).orElse(null);
         return call.open(ttl == null ? DEFAULT_TTL : ttl, ttl != null)
-                .flatMap(reply -> call.lost().map(lost -> LeaseResponses.lease(reply, made, lost, null)));
+                .flatMap(reply -> ClientRequest.lost(call).map(lost -> LeaseResponses.lease(reply, made, lost, null)));
     }
 
     private Mono<ApiRoute.Reply> content(ApiRequest request) {

@@ -10,7 +10,6 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseStatus;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
@@ -103,15 +102,7 @@ record LeaseLockHandlers(
     private Mono<ApiRoute.Reply> release(ApiRequest request) {
         long number = request.get(LeaseParameters.NUMBER);
         LeaseCall call = LeaseCall.of(engine, clock, request);
-        // Release the request under the client's own number before releasing its individual locks. This stops a
-        // concurrent attempt of the same request from acquiring more locks.
-        return call.ask(handle -> handle.release(number, false))
-                .flatMap(reply -> call.severalLocks(number)
-                        .release()
-                        .map(parts -> LeaseResponses.released(parts.stream()
-                                .filter(part -> part.status() != LeaseStatus.RELEASED)
-                                .findFirst()
-                                .orElse(reply))));
+        return new ClientRequest(call, number).release().map(LeaseResponses::released);
     }
 
     private Mono<ApiRoute.Reply> holder(ApiRequest request) {
@@ -147,7 +138,7 @@ record LeaseLockHandlers(
                 .publishOn(Schedulers.fromExecutor(request.channel().eventLoop()))
                 .flatMap(takeOver -> acquire(request, takeOver, signedReason)
                         .doFinally(end -> takeOver.holders()
-                                .forEach(holder -> SeveralLocks.revokeOthers(engine, holder, signedReason))));
+                                .forEach(holder -> ClientRequest.completeRevocation(engine, holder, signedReason))));
     }
 
     private Mono<ApiRoute.Reply> acquire(ApiRequest request, @Nullable TakeOver takeOver, @Nullable String reason) {

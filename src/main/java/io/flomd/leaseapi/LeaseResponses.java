@@ -88,7 +88,7 @@ record LeaseResponses(EngineClock clock) {
                 ? null
                 : view.requests().stream()
                         .filter(request -> request.status() == status)
-                        .map(request -> SeveralLocks.clientNumber(request.request()))
+                        .map(request -> ClientRequest.numberOf(request.request()))
                         .distinct()
                         .toList();
     }
@@ -156,7 +156,7 @@ record LeaseResponses(EngineClock clock) {
 
     private static String describeOwn(LockView.Holder own) {
         return "this lease already holds " + own.name().text() + " in mode " + own.mode() + " through request "
-                + SeveralLocks.clientNumber(own.request());
+                + ClientRequest.numberOf(own.request());
     }
 
     static ApiProblem.@Nullable Blocker blocker(@Nullable Obstacle obstacle) {
@@ -255,7 +255,7 @@ record LeaseResponses(EngineClock clock) {
 
     private LeaseModel.LeaseRequest request(LeaseReply reply, LeasedLock lock) {
         return new LeaseModel.LeaseRequest(
-                SeveralLocks.clientNumber(reply.request()),
+                ClientRequest.numberOf(reply.request()),
                 lock.name().text(),
                 lock.mode().name(),
                 lock.quantity() == 0 ? null : lock.quantity(),
@@ -306,13 +306,13 @@ record LeaseResponses(EngineClock clock) {
             case OTHER_REQUEST ->
                 ApiProblem.of(
                         ProblemType.OTHER_REQUEST,
-                        "request " + SeveralLocks.clientNumber(reply.request()) + " of this lease is for " + name(reply)
+                        "request " + ClientRequest.numberOf(reply.request()) + " of this lease is for " + name(reply)
                                 + "; use a request number higher than all previous ones");
             default ->
                 ApiProblem.because(
                         ProblemType.REQUEST_OVER,
                         MeterNames.of(reply.status()),
-                        "request " + SeveralLocks.clientNumber(reply.request()) + " is no longer active: its lock was "
+                        "request " + ClientRequest.numberOf(reply.request()) + " is no longer active: its lock was "
                                 + describeEnd(reply.status()) + inBrackets(reason)
                                 + (reply.lock() == null ? "" : "; delete the request when its work has finished")
                                 + "; a new request needs a higher number");

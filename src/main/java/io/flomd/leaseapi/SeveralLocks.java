@@ -17,8 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -33,7 +31,7 @@ import reactor.core.publisher.Mono;
  * number, the attempt and the lock's index, so any node can continue a request that another node has started. Nodes of
  * the previous release use the same formula, so it must not change.
  */
-public final class SeveralLocks {
+final class SeveralLocks {
     /** Maximum number of locks per request; {@link #partNumber} reserves this many indexes. */
     private static final int MAX_LOCKS = RequestNames.MAX_LOCKS;
     /**
@@ -53,7 +51,7 @@ public final class SeveralLocks {
     private static final long FIRST_PART_NUMBER = Long.MAX_VALUE - (1L << 53) + 1;
     /**
      * Placeholder options that are used only to check whether the cluster supports this class. This class needs the
-     * same table level (feature version) as a request with options.
+     * same table level as a request with options.
      */
     static final AcquireOptions OPTIONS = new AcquireOptions(0, null, null, "several locks", false);
     /**
@@ -83,7 +81,7 @@ public final class SeveralLocks {
      * Converts a request number of the lock table to the number that the client chose. If this class did not generate
      * the number, it is returned unchanged.
      */
-    public static long clientNumber(long request) {
+    static long clientNumber(long request) {
         return isPart(request) ? (request - FIRST_PART_NUMBER) / (MAX_ATTEMPTS * MAX_LOCKS) : request;
     }
 
@@ -107,6 +105,12 @@ public final class SeveralLocks {
         return true;
     }
 
+    /** Whether {@link #release} may find anything to release or to report. */
+    boolean hasParts() {
+        return !openParts().isEmpty()
+                || !lease.engine().query(table -> table.lostLocks(lease.key())).isEmpty();
+    }
+
     private boolean hasEnded() {
         LeaseReply end = lease.engine().query(table -> table.endedRequest(lease.key(), partNumber(number, 0, 0)));
         return end != null && end.status() != LeaseStatus.FORGOTTEN;
@@ -114,11 +118,7 @@ public final class SeveralLocks {
 
     /** @throws ApiProblem if the number is already in use by a request for several locks */
     void checkIsUnused() {
-        boolean isOfSeveral = number <= MAX_NUMBER
-                && lease.engine()
-                        .query(table -> IntStream.range(0, MAX_ATTEMPTS)
-                                .anyMatch(attempt -> table.lease(lease.key(), partNumber(number, attempt, 0)) != null));
-        if (isOfSeveral) {
+        if (!openParts().isEmpty()) {
             throw ApiProblem.of(
                     ProblemType.OTHER_REQUEST,
                     "request " + number
@@ -150,14 +150,11 @@ public final class SeveralLocks {
 
     private static List<LeaseReply> openParts(LockTable table, LeaseKey key, long number) {
         long first = partNumber(number, 0, 0);
-        return LongStream.range(first, first + MAX_ATTEMPTS * MAX_LOCKS)
-                .mapToObj(part -> table.lease(key, part))
-                .filter(Objects::nonNull)
-                .toList();
+        return table.leaseRequests(key, first, first + MAX_ATTEMPTS * MAX_LOCKS);
     }
 
     /** If the revoked lock belongs to a request that this class serves, revokes the other locks of that request too. */
-    public static void revokeOthers(LockEngine engine, LockView.Holder lost, String reason) {
+    static void revokeOthers(LockEngine engine, LockView.Holder lost, String reason) {
         if (!isPart(lost.request())) {
             return;
         }

@@ -86,6 +86,14 @@ final class DeadlockSearch {
 
     private static @Nullable Claim waiter(LockTable table, SessionId id, ResourceName resource, long request) {
         Session session = table.sessions.get(id);
+        // A lease can have thousands of waiters for one resource, so its index is used.
+        Lease.Request leased = session == null || session.lease == null ? null : session.lease.requests.get(request);
+        if (leased != null
+                && leased.compound() == null
+                && !leased.isHeld()
+                && leased.claim().name.equals(resource)) {
+            return leased.claim();
+        }
         Attachment attachment = session == null ? null : session.attachments().get(resource.resource());
         return attachment == null ? null : attachment.waiters.of(resource, request);
     }

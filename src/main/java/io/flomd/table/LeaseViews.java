@@ -62,6 +62,18 @@ record LeaseViews(LockTable table) {
                 lease.session.id, lease.session.info, lease.ttlMicros, table.leases.remainingMicros(lease), statuses);
     }
 
+    /** Implements {@link LockTable#leaseRequests}. */
+    List<LockEffect.LeaseReply> requests(LeaseKey key, long from, long to) {
+        Lease lease = table.leases.find(key);
+        List<LockEffect.LeaseReply> statuses = new ArrayList<>();
+        if (lease != null) {
+            for (Lease.Request request : lease.requests.subMap(from, to).values()) {
+                statuses.add(statusOf(request));
+            }
+        }
+        return statuses;
+    }
+
     /** Implements {@link LockTable#lostLocks}. */
     List<LockEffect.LeaseReply> lost(LeaseKey key) {
         Lease lease = table.leases.find(key);

@@ -394,6 +394,11 @@ public final class LockTable {
         return leases.views.view(key);
     }
 
+    /** Returns the waiting and held requests whose numbers are at least {@code from} and below {@code to}. */
+    public List<LockEffect.LeaseReply> leaseRequests(LeaseKey key, long from, long to) {
+        return leases.views.requests(key, from, to);
+    }
+
     /** Returns the state of a request that waits or holds its lock, or null. */
     public LockEffect.@Nullable LeaseReply lease(LeaseKey key, long request) {
         Lease.Request found = leases.find(key, request);

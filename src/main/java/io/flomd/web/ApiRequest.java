@@ -3,6 +3,7 @@ package io.flomd.web;
 import io.flomd.web.ApiRoute.Location;
 import io.flomd.web.credential.Caller;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -12,34 +13,35 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
 import org.springframework.util.LinkedMultiValueMap;
 import org.springframework.util.MultiValueMap;
-import org.springframework.web.reactive.function.server.ServerRequest;
+import org.springframework.web.server.ServerWebExchange;
 import reactor.netty.http.server.HttpServerRequest;
 
 /** Reads the parameters of an HTTP request. Every parameter must be declared by the request's route. */
 public final class ApiRequest {
     private final ApiRoute route;
-    private final ServerRequest request;
+    private final ServerWebExchange exchange;
+    private final HttpServerRequest read;
     private final Channel channel;
     private final Map<Location, MultiValueMap<String, String>> given = new EnumMap<>(Location.class);
 
-    ApiRequest(ApiRoute route, ServerRequest request) {
+    ApiRequest(ApiRoute route, ServerWebExchange exchange, Map<String, String> pathVariables) {
         this.route = route;
-        this.request = request;
+        this.exchange = exchange;
+        given.put(Location.PATH, MultiValueMap.fromSingleValue(pathVariables));
         // Spring does not expose the Netty channel, so get it from the native request.
-        HttpServerRequest read =
-                ServerHttpRequestDecorator.getNativeRequest(request.exchange().getRequest());
+        this.read = ServerHttpRequestDecorator.getNativeRequest(exchange.getRequest());
         AtomicReference<Channel> found = new AtomicReference<>();
         read.withConnection(connection -> found.set(connection.channel()));
         this.channel = Objects.requireNonNull(found.get());
     }
 
-    /** Reads the parameters in the path, the query and the headers. Unknown or repeated parameters are rejected. */
-    void readPathQueryAndHeaders() {
-        given.put(Location.PATH, MultiValueMap.fromSingleValue(request.pathVariables()));
-        take(Location.QUERY, request.queryParams());
+    /** Reads the parameters in the query and the headers. Unknown or repeated parameters are rejected. */
+    void readQueryAndHeaders() {
+
+        take(Location.QUERY, exchange.getRequest().getQueryParams());
         MultiValueMap<String, String> headers = new LinkedMultiValueMap<>();
         for (ApiParameter<?> parameter : route.parameters(Location.HEADER)) {
-            headers.addAll(parameter.name(), request.headers().header(parameter.name()));
+            headers.addAll(parameter.name(), exchange.getRequest().getHeaders().getOrEmpty(parameter.name()));
         }
         take(Location.HEADER, headers);
     }
@@ -66,12 +68,19 @@ public final class ApiRequest {
         });
     }
 
+    /** Whether the headers prove that no body follows. In HTTP/2, they cannot. */
+    boolean lacksBody() {
+        return read.version().majorVersion() == 1
+                && !read.requestHeaders().contains(HttpHeaderNames.CONTENT_LENGTH)
+                && !read.requestHeaders().contains(HttpHeaderNames.TRANSFER_ENCODING);
+    }
+
     public Channel channel() {
         return channel;
     }
 
     public Caller caller() {
-        return Caller.of(request.exchange());
+        return Caller.of(exchange);
     }
 
     /**

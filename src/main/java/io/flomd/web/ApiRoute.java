@@ -4,6 +4,7 @@ import io.flomd.web.credential.Role;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,6 +76,7 @@ public final class ApiRoute {
             ProblemType.FAULT);
 
     private final Map<Location, List<ApiParameter<?>>> parameters = new EnumMap<>(Location.class);
+    private final IdentityHashMap<ApiParameter<?>, Location> locations = new IdentityHashMap<>();
     Role role = Role.NONE;
     Execution execution = Execution.WORKER;
     boolean isStream;
@@ -132,6 +134,9 @@ public final class ApiRoute {
 
     private ApiRoute with(Location location, ApiParameter<?>... known) {
         parameters.computeIfAbsent(location, none -> new ArrayList<>()).addAll(List.of(known));
+        for (ApiParameter<?> parameter : known) {
+            locations.put(parameter, location);
+        }
         return this;
     }
 
@@ -183,19 +188,21 @@ public final class ApiRoute {
     }
 
     Location locationOf(ApiParameter<?> parameter) {
-        return parameters.keySet().stream()
-                .filter(location -> parameters(location).contains(parameter))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(template + " does not name " + parameter.name()));
+        Location location = locations.get(parameter);
+        if (location == null) {
+            throw new IllegalStateException(template + " does not name " + parameter.name());
+        }
+        return location;
     }
 
     /** Returns the maximum number of values for this parameter, or 0 if the route does not declare it. */
     int maxValues(Location location, String name) {
-        return parameters(location).stream()
-                .filter(parameter -> parameter.name().equals(name))
-                .mapToInt(ApiParameter::maxValues)
-                .findFirst()
-                .orElse(0);
+        for (ApiParameter<?> parameter : parameters(location)) {
+            if (parameter.name().equals(name)) {
+                return parameter.maxValues();
+            }
+        }
+        return 0;
     }
 
     boolean readsBody() {

@@ -1,12 +1,14 @@
 package io.flomd.web;
 
-import io.flomd.web.ApiRoute.Execution;
 import io.flomd.web.ApiRoute.Location;
 import io.flomd.web.ApiRoute.Reply;
 import io.flomd.web.credential.Caller;
 import io.flomd.web.credential.Role;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,18 +19,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DefaultDataBufferFactory;
-import org.springframework.http.CacheControl;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
+import org.springframework.http.server.PathContainer;
 import org.springframework.http.server.reactive.ServerHttpResponse;
+import org.springframework.http.server.reactive.observation.ServerRequestObservationContext;
 import org.springframework.web.reactive.function.server.RequestPredicates;
 import org.springframework.web.reactive.function.server.RouterFunction;
 import org.springframework.web.reactive.function.server.RouterFunctions;
 import org.springframework.web.reactive.function.server.ServerRequest;
 import org.springframework.web.reactive.function.server.ServerResponse;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.server.WebFilterChain;
+import org.springframework.web.util.pattern.PathPattern;
+import org.springframework.web.util.pattern.PathPatternParser;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -38,8 +49,12 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Dispatches requests to a table of {@link ApiRoute routes}. It checks the caller's role, parses the parameters, runs
  * the handler on the route's thread, and converts exceptions to JSON problem responses.
+ *
+ * <p>This is the last web filter, so every request has passed the security filters. It responds by itself, because
+ * Spring's dispatcher and codecs cost several times as much as a lock.
  */
-public final class ApiRoutes {
+@Order(Ordered.LOWEST_PRECEDENCE)
+public final class ApiRoutes implements WebFilter {
     public static final String BASE = "/api/v1";
 
     /**
@@ -52,6 +67,9 @@ public final class ApiRoutes {
     private final Supplier<@Nullable String> whyNoChanges;
     private final Consumer<HttpEvent> listener;
     private final Scheduler worker;
+    private final Map<HttpMethod, List<Mapping>> mappings = new HashMap<>();
+
+    private record Mapping(PathPattern path, ApiRoute route) {}
 
     /**
      * @param version version of the service, for the OpenAPI document
@@ -70,6 +88,17 @@ public final class ApiRoutes {
         table.add(ApiRoute.get("/openapi.json", "getDescription", "This OpenAPI description")
                 .blocking()
                 .answers(Object.class, request -> OpenApi.of(table, BASE, version)));
+        for (ApiRoute route : table) {
+            Mapping mapping = new Mapping(PathPatternParser.defaultInstance.parse(BASE + route.template), route);
+            methodsOf(route)
+                    .forEach(method -> mappings.computeIfAbsent(method, none -> new ArrayList<>())
+                            .add(mapping));
+        }
+    }
+
+    /** A GET route also answers HEAD requests. The web server removes the body from those responses. */
+    private static List<HttpMethod> methodsOf(ApiRoute route) {
+        return route.method.equals(HttpMethod.GET) ? List.of(HttpMethod.GET, HttpMethod.HEAD) : List.of(route.method);
     }
 
     /** Returns all routes, including the one for the OpenAPI document. */
@@ -77,18 +106,13 @@ public final class ApiRoutes {
         return List.copyOf(table);
     }
 
-    public RouterFunction<ServerResponse> functions() {
+    /** Returns the responses to requests below {@link #BASE} that match no route. */
+    public RouterFunction<ServerResponse> unmatched() {
         RouterFunctions.Builder builder = RouterFunctions.route();
         Map<String, Set<HttpMethod>> methods = new LinkedHashMap<>();
         for (ApiRoute route : table) {
-            // A GET route also answers HEAD requests. The web server removes the body from those responses.
-            List<HttpMethod> answered = route.method.equals(HttpMethod.GET)
-                    ? List.of(HttpMethod.GET, HttpMethod.HEAD)
-                    : List.of(route.method);
-            builder.route(
-                    RequestPredicates.path(BASE + route.template).and(request -> answered.contains(request.method())),
-                    request -> answer(route, request));
-            methods.computeIfAbsent(route.template, none -> new TreeSet<>()).addAll(answered);
+
+            methods.computeIfAbsent(route.template, none -> new TreeSet<>()).addAll(methodsOf(route));
         }
         methods.forEach((template, allowed) ->
                 builder.route(RequestPredicates.path(BASE + template), request -> otherMethod(request, allowed)));
@@ -99,26 +123,67 @@ public final class ApiRoutes {
                 .build();
     }
 
-    private Mono<ServerResponse> answer(ApiRoute route, ServerRequest request) {
-        ApiRequest apiRequest = new ApiRequest(route, request);
-        // Always switch threads explicitly, because authentication may have moved the request off its event loop.
-        Scheduler scheduler = switch (route.execution) {
-            case WORKER -> worker;
-            case BLOCKING -> Schedulers.boundedElastic();
-            case EVENT_LOOP -> Schedulers.fromExecutor(apiRequest.channel().eventLoop());
-        };
+    @Override
+    public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
+        PathContainer path = exchange.getRequest().getPath().pathWithinApplication();
+        for (Mapping mapping : mappings.getOrDefault(exchange.getRequest().getMethod(), List.of())) {
+            PathPattern.PathMatchInfo match = mapping.path.matchAndExtract(path);
+            if (match != null) {
+                ServerRequestObservationContext.findCurrent(exchange.getAttributes())
+                        .ifPresent(observed -> observed.setPathPattern(mapping.path.getPatternString()));
+                return answer(
+                        mapping.route, new ApiRequest(mapping.route, exchange, match.getUriVariables()), exchange);
+            }
+        }
+        return chain.filter(exchange);
+    }
+
+    private Mono<Void> answer(ApiRoute route, ApiRequest request, ServerWebExchange exchange) {
+        ServerHttpResponse response = exchange.getResponse();
         return Mono.defer(() -> {
-                    apiRequest.readPathQueryAndHeaders();
-                    checkRole(route, apiRequest.caller());
-                    return route.readsBody()
-                            ? ApiBody.read(request.exchange().getRequest(), route)
-                                    .publishOn(scheduler)
-                                    .doOnNext(body -> apiRequest.take(Location.BODY, body))
-                                    .flatMap(body -> respond(route, apiRequest, request, scheduler))
-                            : respond(route, apiRequest, request, scheduler);
+                    request.readQueryAndHeaders();
+                    checkRole(route, request.caller());
+                    if (route.isStream && exchange.getRequest().getMethod().equals(HttpMethod.HEAD)) {
+                        return Mono.just(new Reply(HttpStatus.OK, Flux.empty()));
+                    } else if (!route.readsBody() || request.lacksBody()) {
+                        return handle(route, request);
+                    }
+                    return ApiBody.read(exchange.getRequest(), route).flatMap(body -> {
+                        request.take(Location.BODY, body);
+                        return handle(route, request);
+                    });
                 })
-                .subscribeOn(scheduler)
-                .onErrorResume(ApiRoutes::problem);
+                .flatMap(reply -> respond(reply, request.channel(), response))
+                .onErrorResume(failure -> response.isCommitted()
+                        ? Mono.error(failure)
+                        : asProblem(failure).answer(response));
+    }
+
+    /** Runs the handler on the route's thread. */
+    private Mono<Reply> handle(ApiRoute route, ApiRequest request) {
+        Mono<Reply> reply = Mono.defer(() -> route.handler.apply(request));
+        return switch (route.execution) {
+            case WORKER -> reply.subscribeOn(worker);
+            case BLOCKING -> reply.subscribeOn(Schedulers.boundedElastic());
+            case EVENT_LOOP -> {
+                // Authentication may have moved the request off its event loop.
+                EventLoop loop = request.channel().eventLoop();
+                yield asLongWait(
+                        loop.inEventLoop() ? reply : reply.subscribeOn(Schedulers.fromExecutor(loop)),
+                        request.channel());
+            }
+        };
+    }
+
+    /** The wait ends before its result is passed on, so it cannot overlap with the connection's next request. */
+    private static <T> Mono<T> asLongWait(Mono<T> wait, Channel channel) {
+        return Mono.using(
+                () -> {
+                    HttpConnectionLimiter.beginLongWait(channel);
+                    return channel;
+                },
+                begun -> wait,
+                HttpConnectionLimiter::endLongWait);
     }
 
     private void checkRole(ApiRoute route, Caller caller) {
@@ -132,23 +197,18 @@ public final class ApiRoutes {
         }
     }
 
-    private static Mono<ServerResponse> respond(
-            ApiRoute route, ApiRequest apiRequest, ServerRequest request, Scheduler scheduler) {
-        if (route.isStream && request.method().equals(HttpMethod.HEAD)) {
-            return begin(route, HttpStatus.OK).build();
+    private static Mono<Void> respond(Reply reply, Channel channel, ServerHttpResponse response) {
+        response.setStatusCode(reply.status());
+        HttpHeaders headers = response.getHeaders();
+        headers.setCacheControl("no-store");
+        if (reply.body() instanceof Flux<?> events) {
+            headers.setContentType(MediaType.TEXT_EVENT_STREAM);
+            return asLongWait(write(events.cast(String.class), response), channel);
         }
-        Mono<Reply> answer = route.handler.apply(apiRequest);
-        if (route.execution == Execution.EVENT_LOOP) {
-            answer = answer.publishOn(scheduler)
-                    .doOnSubscribe(begun -> HttpConnectionLimiter.beginLongWait(apiRequest.channel()))
-                    .doFinally(over -> HttpConnectionLimiter.endLongWait(apiRequest.channel()));
-        }
-        return answer.flatMap(reply -> reply.body() instanceof Flux<?> events
-                ? begin(route, reply.status())
-                        .body((response, context) -> write(events.cast(String.class), response)
-                                .doOnSubscribe(begun -> HttpConnectionLimiter.beginLongWait(apiRequest.channel()))
-                                .doFinally(over -> HttpConnectionLimiter.endLongWait(apiRequest.channel())))
-                : begin(route, reply.status()).bodyValue(ApiJson.write(reply.body())));
+        DataBuffer body = buffer(ApiJson.write(reply.body()));
+        headers.setContentType(MediaType.APPLICATION_JSON);
+        headers.setContentLength(body.readableByteCount());
+        return response.writeWith(Mono.just(body));
     }
 
     /**
@@ -167,13 +227,6 @@ public final class ApiRoutes {
         return DefaultDataBufferFactory.sharedInstance.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Starts a response that must not be cached. */
-    private static ServerResponse.BodyBuilder begin(ApiRoute route, HttpStatus status) {
-        return ServerResponse.status(status)
-                .contentType(route.isStream ? MediaType.TEXT_EVENT_STREAM : MediaType.APPLICATION_JSON)
-                .cacheControl(CacheControl.noStore());
-    }
-
     private static Mono<ServerResponse> otherMethod(ServerRequest request, Set<HttpMethod> allowed) {
         if (request.method().equals(HttpMethod.OPTIONS)) {
             return ServerResponse.noContent().allow(allowed).build();
@@ -182,11 +235,15 @@ public final class ApiRoutes {
         return problem(ApiProblem.of(ProblemType.METHOD, request.method() + " is not supported here; use " + allowed));
     }
 
-    private static Mono<ServerResponse> problem(Throwable failure) {
-        if (!(failure instanceof ApiProblem problem)) {
-            LOG.error("an API request failed", failure);
-            return problem(ApiProblem.of(ProblemType.FAULT, "internal error; see the server's log"));
+    private static ApiProblem asProblem(Throwable failure) {
+        if (failure instanceof ApiProblem problem) {
+            return problem;
         }
+        LOG.error("an API request failed", failure);
+        return ApiProblem.of(ProblemType.FAULT, "internal error; see the server's log");
+    }
+
+    private static Mono<ServerResponse> problem(ApiProblem problem) {
         return ServerResponse.status(problem.status())
                 .build((exchange, context) -> problem.answer(exchange.getResponse()));
     }

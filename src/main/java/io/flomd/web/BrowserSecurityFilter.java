@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,10 +50,6 @@ public final class BrowserSecurityFilter implements WebFilter {
             Map.entry("Referrer-Policy", "no-referrer"),
             Map.entry("Cross-Origin-Opener-Policy", "same-origin"),
             Map.entry("Cross-Origin-Resource-Policy", "same-origin"));
-    /**
-     * Matches the port and the trailing dot of a fully qualified name, which are ignored when host names are compared.
-     */
-    private static final Pattern NAME_SUFFIX = Pattern.compile("\\.?(:[0-9]*)?$");
 
     private static final int MAX_HOST_LENGTH = 260;
 
@@ -95,9 +90,10 @@ public final class BrowserSecurityFilter implements WebFilter {
     }
 
     private boolean isAllowedHost(String host) {
-        String name = NAME_SUFFIX.matcher(host).replaceFirst("");
-        boolean bracketed = name.startsWith("[") && name.endsWith("]");
-        String address = bracketed ? name.substring(1, name.length() - 1) : name;
+        String qualified = HostHeader.withoutPort(host);
+        String name = qualified.endsWith(".") ? qualified.substring(0, qualified.length() - 1) : qualified;
+        String address = HostHeader.withoutBrackets(name);
+        boolean bracketed = !address.equals(name);
         return (bracketed ? NetUtil.isValidIpV6Address(address) : NetUtil.isValidIpV4Address(address))
                 || names.contains(name.toLowerCase(Locale.ROOT));
     }

@@ -7,16 +7,12 @@ import io.flomd.network.PackagedService;
 import io.flomd.network.RunningProcess;
 import io.flomd.testing.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -93,41 +89,13 @@ class FlomdScriptsIT {
         }
     }
 
-    @Test
-    void exposesSameMetersAndEndpointsWithAndWithoutAot() throws IOException {
-        List<String> generated = metersAndEndpoints(List.of(), true);
-        List<String> discovered =
-                metersAndEndpoints(List.of("MANAGEMENT_ENDPOINT_HEALTH_SHOWCOMPONENTS=always"), false);
-
-        assertThat(generated).contains("flom_build_info", "health").hasSameElementsAs(discovered);
-    }
-
-    private List<String> metersAndEndpoints(List<String> springSettings, boolean expectsAot) throws IOException {
-        int port = FreePorts.one();
-        Path classes = working.resolve(port + ".classes");
-        List<String> settings = new ArrayList<>(springSettings);
-        settings.add("SERVER_PORT=" + port);
-        settings.add("JAVA_OPTS=" + ONE_COMPILER + " -Xlog:class+load:file=" + classes);
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void usesHeapPercentageFromEnvironmentVariable(String variable) {
+        List<String> settings = List.of(variable + "=-XX:MaxRAMPercentage=70 -XX:+PrintFlagsFinal", "SERVER_PORT=0");
         try (RunningProcess service = start(settings)) {
-            service.await("that it is up", LIMIT, line -> line.contains("is up after"));
-            assertThat(Files.readString(classes).contains("FlomApplication__ApplicationContextInitializer"))
-                    .isEqualTo(expectsAot);
-            List<String> names = new ArrayList<>(matches(port, "/actuator", "\"([a-zA-Z-]+)\":\\{\"href\""));
-            // Skip the meters for garbage collection and HTTP, because some of them are registered only after their
-            // first event.
-            names.addAll(matches(port, "/actuator/prometheus", "# TYPE ((?!jvm_gc|http_)\\S+)"));
-            return names;
-        }
-    }
-
-    private static List<String> matches(int port, String path, String pattern) throws IOException {
-        try (InputStream body =
-                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
-            return Pattern.compile(pattern)
-                    .matcher(new String(body.readAllBytes(), StandardCharsets.UTF_8))
-                    .results()
-                    .map(match -> match.group(1))
-                    .toList();
+            service.await("its options", LIMIT, line -> line.contains("double MaxRAMPercentage"));
+            assertThat(service.text()).containsPattern("double MaxRAMPercentage +:?= 70");
         }
     }
 

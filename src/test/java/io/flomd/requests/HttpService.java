@@ -49,10 +49,11 @@ final class HttpService implements AutoCloseable {
 
     void serve(ApiRoutes routes) {
         TokenGuessLimiter guesses = new TokenGuessLimiter(3, Duration.ofMillis(10), System::nanoTime);
-        handler = WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(routes.functions()))
+        handler = WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(routes.unmatched()))
                 .filter(
                         new CredentialFilter(TOKENS, new LoopbackTrust(true, "here"), guesses, null, event -> {}),
                         new RoleFilter(new ManagementPath("/actuator"), List.of(), event -> {}))
+                .filter(routes)
                 .build();
     }
 

@@ -55,8 +55,9 @@ public final class RouteServer implements AutoCloseable {
                 .runOn(loops, isNative)
                 .doOnChannelInit((observer, channel, peer) -> connections.watch(channel))
                 .handle(new ReactorHttpHandlerAdapter(
-                        WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(table.functions()))
+                        WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(table.unmatched()))
                                 .filter(fromWorker)
+                                .filter(table)
                                 .build()))
                 .bindNow();
     }

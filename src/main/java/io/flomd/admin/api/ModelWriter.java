@@ -6,7 +6,7 @@ import io.flomd.engine.HoldEnd;
 import io.flomd.journal.JournalEvent;
 import io.flomd.journal.LockStats;
 import io.flomd.journal.Span;
-import io.flomd.leaseapi.SeveralLocks;
+import io.flomd.leaseapi.ClientRequest;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
@@ -81,7 +81,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
         return new ApiModel.Holder(
                 Long.toString(lock.token()),
                 lock.session().toString(),
-                SeveralLocks.clientNumber(lock.request()),
+                ClientRequest.numberOf(lock.request()),
                 lock.name().text(),
                 lock.mode().name(),
                 quantity(lock.quantity()),
@@ -149,7 +149,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
         AcquireOptions options = lock.options();
         return new ApiModel.Waiter(
                 lock.session().toString(),
-                SeveralLocks.clientNumber(lock.request()),
+                ClientRequest.numberOf(lock.request()),
                 lock.name().text(),
                 lock.mode().name(),
                 quantity(lock.quantity()),

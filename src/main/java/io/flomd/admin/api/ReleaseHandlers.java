@@ -5,7 +5,7 @@ import io.flomd.admin.api.OverviewCache.Overview;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.TablePages;
-import io.flomd.leaseapi.SeveralLocks;
+import io.flomd.leaseapi.ClientRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.AcquireOptions;
 import io.flomd.table.LockEffect;
@@ -168,7 +168,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         ProblemType.NO_SUCH_LOCK, "token", released.token(), "the lock has already been released");
             }
             audit.released(caller, found, reason);
-            SeveralLocks.revokeOthers(engine, holder, signedReason);
+            ClientRequest.completeRevocation(engine, holder, signedReason);
             return new ApiModel.ReleasedGrant(released, granted(effects));
         });
     }

@@ -1,7 +1,7 @@
 package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
-import io.flomd.leaseapi.SeveralLocks;
+import io.flomd.leaseapi.ClientRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LockCommand;
 import io.flomd.table.LockEffect;
@@ -56,12 +56,9 @@ record ReleasePreview(
         return !session.isLease() && !session.isKept();
     }
 
-    /**
-     * Whether the lock belongs to a request for several locks that is handled by {@link SeveralLocks} rather than by
-     * the lock table.
-     */
+    /** Whether the lock belongs to a {@link ClientRequest} that is several requests in the lock table. */
     private static boolean isOneOfSeveral(LockView.Holder lock) {
-        return lock.session().isLease() && SeveralLocks.clientNumber(lock.request()) != lock.request();
+        return lock.session().isLease() && ClientRequest.numberOf(lock.request()) != lock.request();
     }
 
     /**
@@ -105,7 +102,7 @@ record ReleasePreview(
         for (Claim claim : claims) {
             LockView.Holder other = claim.lock();
             if (other.session().equals(lost.session())
-                    && SeveralLocks.clientNumber(other.request()) == SeveralLocks.clientNumber(lost.request())) {
+                    && ClientRequest.numberOf(other.request()) == ClientRequest.numberOf(lost.request())) {
                 revoke(table, other, nowMicros);
             }
         }

@@ -99,23 +99,19 @@ public record CredentialFilter(
         String token = credential.strip();
 
         return check(token)
-                .flatMap(known -> pause(address).thenReturn(known))
+                .flatMap(known -> afterPause(address, Mono.just(known)))
                 .onErrorResume(
                         CredentialFilter::isWrong,
                         wrong -> guesses.recordFailure(address, token)
-                                ? pause(address).then(Mono.error(new LockedException("too many wrong tokens")))
+                                ? afterPause(address, Mono.error(new LockedException("too many wrong tokens")))
                                 : Mono.error(wrong));
     }
 
-    private Mono<Void> pause(InetAddress address) {
-        return Mono.defer(() -> {
-            Duration time = guesses.beginPause(address);
-            return time.isZero()
-                    ? Mono.empty()
-                    : Mono.delay(time)
-                            .doFinally(end -> guesses.endPause(address))
-                            .then();
-        });
+    private Mono<Owner> afterPause(InetAddress address, Mono<Owner> result) {
+        Duration time = guesses.beginPause(address);
+        return time.isZero()
+                ? result
+                : Mono.delay(time).doFinally(end -> guesses.endPause(address)).then(result);
     }
 
     private Mono<Owner> check(String token) {
@@ -123,17 +119,17 @@ public record CredentialFilter(
         if (name != null) {
             return Mono.just(new Owner(name, Set.of(Role.CLIENT)));
         }
-        return Mono.defer(() -> {
-                    CompletableFuture<Set<Role>> roles = tokens.rolesOf(token);
-                    // Switch threads, so that the rest of the request does not occupy the thread that read the token
-                    // file.
-                    return roles.isDone()
-                            ? Mono.just(roles.join())
-                            : Mono.fromFuture(roles).publishOn(Schedulers.boundedElastic());
-                })
-                .filter(roles -> !roles.isEmpty())
-                .map(roles -> new Owner(Role.first(roles).word(), roles))
-                .switchIfEmpty(Mono.defer(() -> byProvider(token)));
+        CompletableFuture<Set<Role>> roles = tokens.rolesOf(token);
+        // Switch threads, so that the rest of the request does not occupy the thread that read the token file.
+        return roles.isDone()
+                ? ownerOf(token, roles.join())
+                : Mono.fromFuture(roles).publishOn(Schedulers.boundedElastic()).flatMap(read -> ownerOf(token, read));
+    }
+
+    private Mono<Owner> ownerOf(String token, Set<Role> roles) {
+        return roles.isEmpty()
+                ? Mono.defer(() -> byProvider(token))
+                : Mono.just(new Owner(Role.first(roles).word(), roles));
     }
 
     private Mono<Owner> byProvider(String token) {
@@ -181,5 +177,11 @@ public record CredentialFilter(
         }
         listener.accept(HttpEvent.WRONG_TOKEN);
         return ApiProblem.of(ProblemType.WRONG_TOKEN, "the token is unknown or not currently valid");
+    }
+
+    /** Spring calls this method for each request. */
+    @Override
+    public String toString() {
+        return "CredentialFilter";
     }
 }

@@ -1,5 +1,6 @@
 package io.flomd.web.credential;
 
+import io.flomd.web.HostHeader;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -95,7 +96,7 @@ public final class LoopbackTrust {
         } else if (given == null) {
             return null;
         }
-        String host = given.replaceFirst(":[0-9]*$", "").replaceFirst("^\\[(.*)]$", "$1");
+        String host = HostHeader.withoutBrackets(HostHeader.withoutPort(given));
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         boolean isHere = address == null
                 ? host.equalsIgnoreCase("localhost") || firstLabel(host).equalsIgnoreCase(hostName)

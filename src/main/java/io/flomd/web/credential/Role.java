@@ -3,7 +3,6 @@ package io.flomd.web.credential;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Permissions of an HTTP client. An operator has all other roles. */
@@ -46,9 +45,11 @@ public enum Role {
      * reader, client.
      */
     static Role first(Set<Role> roles) {
-        return Stream.of(OPERATOR, READER, CLIENT)
-                .filter(roles::contains)
-                .findFirst()
-                .orElse(NONE);
+        for (Role role : List.of(OPERATOR, READER, CLIENT)) {
+            if (roles.contains(role)) {
+                return role;
+            }
+        }
+        return NONE;
     }
 }

@@ -208,7 +208,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                     .request(request -> request.remoteAddress(new InetSocketAddress(address, 4711)))
                     .build());
         };
-        return WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(routes.functions()
+        return WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(routes.unmatched()
                         .and(new LockRoutes(server.engine, EngineClock.WALL, worker).functions())
                         .and(RouterFunctions.route(
                                 RequestPredicates.all(),
@@ -223,6 +223,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                                         .map(id -> new RoleFilter.Endpoint(id, id, false))
                                         .toList(),
                                 this))
+                .filter(routes)
                 .build();
     }
 
