@@ -5,9 +5,10 @@
  *   lock-load PORT PROTOCOL NAMES CONNECTIONS BATCH SECONDS
  *
  * PROTOCOL is one of:
- *   flom     the FLoM protocol
+ *   flom     the FLoM protocol, whose release has no response
  *   tokens   the FLoM protocol, with a fencing token in each grant
- *   redis    SET NX PX to acquire, and a compare-and-delete script to release (a plain DEL in batches)
+ *   leases   like tokens, but each connection has a lease and waits for the confirmation of each release
+ *   redis    SET NX PX to acquire, and a compare-and-delete script to release
  * NAMES is one of:
  *   own      every lock of every connection has its own name
  *   hot      all connections use the same name
@@ -40,8 +41,12 @@ struct lock {
     size_t take_length, release_length;
 };
 
+/* Request numbers have a fixed width, so that they can be written into prepared messages. */
+enum { FIRST_REQUEST = 100000000, REQUEST_DIGITS = 9 };
+#define REQUEST " request=\"100000000\""
+
 struct connection {
-    int fd, number, awaited, releasing;
+    int fd, number, awaited, releasing, request;
     uint64_t since;
     size_t kept;
     struct lock *held[BATCH_MAX];
@@ -50,7 +55,7 @@ struct connection {
 
 static struct sockaddr_in server;
 static const char *names;
-static int redis, tokens, batch, poll_fd, lock_count;
+static int redis, tokens, leases, batch, poll_fd, lock_count;
 static struct lock *locks;
 /* In readers mode, names are drawn from this array, in which each name appears in proportion to its popularity. */
 static int picks[PICKS];
@@ -97,8 +102,9 @@ static void flom_lock(struct lock *lock, const char *name, const char *wanted) {
     char code[100];
     base64(name, code);
     lock->take_length = (size_t)snprintf(lock->take, MESSAGE_BYTES, message, 1, session, code, wanted,
-            tokens ? " token=\"1\"" : "");
-    lock->release_length = (size_t)snprintf(lock->release, MESSAGE_BYTES, message, 2, "", code, " rollback=\"0\"", " ");
+            leases ? " token=\"1\"" REQUEST : tokens ? " token=\"1\"" : "");
+    lock->release_length = (size_t)snprintf(lock->release, MESSAGE_BYTES, message, 2, "", code, " rollback=\"0\"",
+            leases ? REQUEST " " : " ");
 }
 
 static size_t redis_command(char *out, const char *const *words) {
@@ -122,9 +128,8 @@ static void redis_lock(struct lock *lock, const char *plain_name) {
             "if redis.call('get',KEYS[1])==ARGV[1] then return redis.call('del',KEYS[1]) else return 0 end";
     const char *take[] = {"SET", name, own, "NX", "PX", "30000", NULL};
     const char *release[] = {"EVAL", script, "1", name, own, NULL};
-    const char *delete[] = {"DEL", name, NULL};
     lock->take_length = redis_command(lock->take, take);
-    lock->release_length = redis_command(lock->release, batch > 1 ? delete : release);
+    lock->release_length = redis_command(lock->release, release);
 }
 
 static void make_locks(int connections) {
@@ -155,6 +160,28 @@ static void make_locks(int connections) {
     }
 }
 
+/* Overwrites the value of the message's last attribute. */
+static void set_request(char *message, size_t length, int request) {
+    char *digit = memrchr(message, '"', length);
+    for (int i = 0; i < REQUEST_DIGITS; i++, request /= 10) {
+        *--digit = (char)('0' + request % 10);
+    }
+}
+
+/* Opens the connection's lease, or closes it if the time to live is 0, and waits for the given state. */
+static void set_lease(struct connection *client, int ttl, const char *state) {
+    dprintf(client->fd, "<msg level=\"3\" verb=\"1\" step=\"8\"><session lease=\"lock-load-%010d-%010d\" ttl=\"%d\"/>"
+            "<resource name=\"LQ==\" token=\"1\"/></msg>", (int)getpid(), client->number, ttl);
+    size_t length = 0;
+    while (!memmem(client->answers, length, state, strlen(state)) || memcmp(client->answers + length - 6, "</msg>", 6)) {
+        ssize_t more = recv(client->fd, client->answers + length, sizeof client->answers - length, 0);
+        if (more <= 0) {
+            fail(state);
+        }
+        length += (size_t)more;
+    }
+}
+
 static void send_batch(struct connection *client, int releasing) {
     char messages[BATCH_MAX * MESSAGE_BYTES];
     size_t length = 0;
@@ -162,6 +189,9 @@ static void send_batch(struct connection *client, int releasing) {
         struct lock *lock = client->held[i];
         size_t more = releasing ? lock->release_length : lock->take_length;
         memcpy(messages + length, releasing ? lock->release : lock->take, more);
+        if (leases) {
+            set_request(messages + length, more, FIRST_REQUEST + client->request + i);
+        }
         length += more;
     }
     client->releasing = releasing;
@@ -176,6 +206,7 @@ static void take(struct connection *client) {
         int lock = names_are("readers") ? 2 * picks[random_below(PICKS)] + (random_below(10) > 0) : (client->number * batch + i) % lock_count;
         client->held[i] = &locks[lock];
     }
+    client->request += batch;
     client->since = now();
     send_batch(client, 0);
 }
@@ -189,6 +220,11 @@ static void connect_to_server(struct connection *client) {
         fail("connect");
     }
     setsockopt(client->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    struct timeval timeout = {.tv_sec = 30};
+    if (leases) {
+        setsockopt(client->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+        set_lease(client, 30000, client->request ? "renewed" : "opened");
+    }
     epoll_ctl(poll_fd, EPOLL_CTL_ADD, client->fd, &event);
 }
 
@@ -245,7 +281,7 @@ static void on_answers(struct connection *client) {
     if (!client->releasing) {
         record(now() - client->since);
         send_batch(client, 1);
-        if (redis) {
+        if (redis || leases) {
             return;
         }
     }
@@ -258,13 +294,14 @@ static void on_answers(struct connection *client) {
 
 int main(int count, char **words) {
     if (count != 7) {
-        fprintf(stderr, "usage: lock-load PORT flom|tokens|redis NAMES CONNECTIONS BATCH SECONDS\n");
+        fprintf(stderr, "usage: lock-load PORT flom|tokens|leases|redis NAMES CONNECTIONS BATCH SECONDS\n");
         return 2;
     }
     server = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons((uint16_t)atoi(words[1]))};
     server.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     redis = !strcmp(words[2], "redis");
     tokens = !strcmp(words[2], "tokens");
+    leases = !strcmp(words[2], "leases");
     names = words[3];
     int connections = atoi(words[4]);
     batch = atoi(words[5]);
@@ -294,5 +331,8 @@ int main(int count, char **words) {
     }
     printf("%.0f %.1f %.1f %.1f %.1f %.0f\n", (double)grants * (batch * 1e9) / (double)(time - counted), percentile_micros(0.5),
             percentile_micros(0.99), percentile_micros(0.999), (double)waited / (double)grants / 1000, (double)all_grants * batch);
+    for (int i = 0; leases && i < connections; i++) {
+        set_lease(&clients[i], 0, "lease-over");
+    }
     return 0;
 }

@@ -154,7 +154,7 @@ final class CommandSettings {
     int leaseMillis;
     /** Maximum time for which {@code --take} holds the lock. */
     int takeMillis;
-    /** The minimum hold time, from {@code --keep}, or 0 for none. */
+    /** The keep time, from {@code --keep}, or 0 for none. */
     long keepMillis;
 
     KeepIf keepIf = KeepIf.ALWAYS;

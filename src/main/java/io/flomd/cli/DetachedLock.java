@@ -7,14 +7,12 @@ import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.regex.Pattern;
 
 /**
  * A lock that outlives the flom process: {@code --take} acquires it, {@code --extend} changes its expiry, and
  * {@code --release-key} releases it.
  */
 record DetachedLock(FlomClient client, CommandSettings settings, CommandContext context) {
-    private static final Pattern KEY = Pattern.compile("[A-Za-z0-9_-]{22,64}");
 
     /**
      * Closes the client but keeps its locks.
@@ -86,19 +84,11 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
      * @param source the option or variable that supplied the line, for error messages
      */
     static String key(String source, String line) throws CommandFailure {
-        if (!isKey(line)) {
+        if (!ReservationKey.isKey(line)) {
             throw CommandFailure.error("flom: " + source + ": '" + EscapedText.of(line)
                     + "' is an invalid value; expected the key that --take printed");
         }
-        return firstWord(line);
-    }
-
-    static boolean isKey(String line) {
-        return KEY.matcher(firstWord(line)).matches();
-    }
-
-    private static String firstWord(String line) {
-        return line.strip().split(" ", 2)[0];
+        return ReservationKey.firstWord(line);
     }
 
     private int status(boolean isThere) {

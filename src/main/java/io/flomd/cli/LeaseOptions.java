@@ -112,6 +112,6 @@ record LeaseOptions(CommandSettings settings, CommandLine line) {
      * the command's processes are gone.
      */
     private static long killingMillis(CommandSettings settings) {
-        return settings.terminatesOnLoss() ? (long) settings.killAfterMillis + ProcessTree.KILL_LIMIT_MILLIS : 0;
+        return settings.terminatesOnLoss() ? (long) settings.killAfterMillis + Termination.KILL_LIMIT_MILLIS : 0;
     }
 }

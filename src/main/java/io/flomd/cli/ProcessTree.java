@@ -31,8 +31,6 @@ final class ProcessTree {
      */
     static final String MARK_VARIABLE = TaskName.VARIABLE;
 
-    static final int KILL_LIMIT_MILLIS = 5000;
-
     private static final int SEARCH_INTERVAL_MILLIS = 20;
     private static final int SENDER_LIMIT_SECONDS = 5;
     private static final int PARENT = 1;
@@ -165,7 +163,7 @@ final class ProcessTree {
     }
 
     private boolean kill() {
-        return signalUntilEnd("KILL", KILL_LIMIT_MILLIS);
+        return signalUntilEnd("KILL", Termination.KILL_LIMIT_MILLIS);
     }
 
     /**

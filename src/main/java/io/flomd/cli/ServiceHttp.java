@@ -21,11 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Sends requests to the service's HTTP API. Error messages never contain a token or password. */
 record ServiceHttp(CommandSettings settings, CommandContext context) {
     static final String URL_VARIABLE = "FLOM_SHOW_URL";
-    /**
-     * The environment variable with the operator token. There is no option for it, because other users can read command
-     * lines.
-     */
-    static final String TOKEN_VARIABLE = "FLOM_TOKEN";
 
     static final String JSON = "application/json";
     static final String LOOPBACK = "127.0.0.1";
@@ -96,7 +91,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
         CommandFailure refusal() {
             return CommandFailure.error("flom: " + url + (token == null ? " requires a token" : " rejected the token")
                     + ". Run flom on the server's host or in its container, as root or as the server's user,"
-                    + " or set " + TOKEN_VARIABLE);
+                    + " or set " + SettingsReader.TOKEN_VARIABLE);
         }
     }
 
@@ -275,7 +270,7 @@ record ServiceHttp(CommandSettings settings, CommandContext context) {
             return null;
         }
         if (!token.matches("[!-~]+")) {
-            throw CommandFailure.error("flom: the value of " + TOKEN_VARIABLE
+            throw CommandFailure.error("flom: the value of " + SettingsReader.TOKEN_VARIABLE
                     + " is not a valid token: it contains a space, a line break or a non-ASCII character");
         }
         return token;

@@ -20,6 +20,11 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
      */
     static final String UNDER_VARIABLE = "FLOM_UNDER";
 
+    /**
+     * The environment variable with the token. There is no option for it, because other users can read command lines.
+     */
+    static final String TOKEN_VARIABLE = "FLOM_TOKEN";
+
     CommandSettings read() throws CommandFailure {
         for (Path file : context.systemConfigs()) {
             if (applyIfPresent(file)) {
@@ -40,12 +45,12 @@ record SettingsReader(CommandSettings settings, CommandContext context) {
         new OptionValues(settings, context.output()).apply();
         // A token that the shell reads from a file may begin with a byte order mark.
         settings.token = context.environment()
-                .getOrDefault(ServiceHttp.TOKEN_VARIABLE, "")
+                .getOrDefault(TOKEN_VARIABLE, "")
                 .replace("\uFEFF", "")
                 .strip();
         String under = context.environment().getOrDefault(UNDER_VARIABLE, "");
         if (settings.underKey == null && !under.isBlank()) {
-            if (DetachedLock.isKey(under)) {
+            if (ReservationKey.isKey(under)) {
                 settings.underKey = under;
             } else {
                 context.output()

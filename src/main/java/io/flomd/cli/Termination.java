@@ -6,6 +6,8 @@ package io.flomd.cli;
  * @param killAfterMillis time from TERM to KILL
  */
 record Termination(KillMode mode, int killAfterMillis) {
+    static final int KILL_LIMIT_MILLIS = 5000;
+
     /** Selects the processes that receive a signal. The names follow systemd's {@code KillMode}. */
     enum KillMode {
         /** The command and all processes that it started. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * separate thread is the only way for the caller to stop waiting after an interrupt, after a timeout, or when the
  * client is closed.
  */
-final class ConnectAttempt {
+final class ConnectAttempt implements Abandonable {
     private final Set<String> avoided;
     private final long remainingNanos;
     private final Set<String> lastResort;
@@ -134,12 +134,8 @@ final class ConnectAttempt {
         return usesLastResort;
     }
 
-    /**
-     * Registers a socket that must be closed if the attempt is abandoned.
-     *
-     * @throws IOException if the attempt is already abandoned
-     */
-    void closeOnAbandon(Closeable newSocket) throws IOException {
+    @Override
+    public void closeOnAbandon(Closeable newSocket) throws IOException {
         synchronized (this) {
             if (!abandoned) {
                 socket = newSocket;

@@ -55,8 +55,8 @@ public final class HeldLock implements AutoCloseable {
      */
     private volatile boolean isPartRolledBack;
     /**
-     * Whether the lock has a minimum hold time. Until that time has passed, the server blocks other clients even if the
-     * lock is released.
+     * Whether the lock has a keep time. Until that time has passed, the server blocks other clients even if the lock is
+     * released.
      */
     private volatile boolean isKept;
     /** True while {@link SeveralLocks} is acquiring further locks and has not returned this one to the application. */
@@ -166,7 +166,7 @@ public final class HeldLock implements AutoCloseable {
      * this lock.
      *
      * <p>The parts are lost together. A part on a simple or hierarchical resource can be released before the others,
-     * unless the locks have a {@linkplain #keepFor minimum hold time}. Any other part stays locked until all parts are
+     * unless the locks have a {@linkplain #keepFor keep time}. Any other part stays locked until all parts are
      * released.
      */
     public List<HeldLock> parts() {
@@ -292,9 +292,9 @@ public final class HeldLock implements AutoCloseable {
      * process exits. Use this instead of {@link LockRequest#keepFor} if a job does not know the time of its next run
      * until it is running.
      *
-     * <p>The call never shortens an earlier minimum hold time. If the lock's maximum hold time would expire before the
-     * given time, it is extended. If the server refuses the time, nothing changes, and {@link #release} throws an
-     * exception with the reason.
+     * <p>The call never shortens an earlier keep time. If the lock's maximum hold time would expire before the given
+     * time, it is extended. If the server refuses the time, nothing changes, and {@link #release} throws an exception
+     * with the reason.
      *
      * @throws LockLostException if the lock is already lost
      * @throws IllegalStateException if the lock was released, or the client has no

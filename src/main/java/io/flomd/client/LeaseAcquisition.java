@@ -72,7 +72,7 @@ final class LeaseAcquisition {
     private void ask() {
         if (decision.isDone()) {
             // The request was withdrawn since the last attempt. Do not send it again, because a server might grant the
-            // lock and then block other clients for the minimum hold time.
+            // lock and then block other clients for the keep time.
             return;
         }
         LeaseLockHandle sent = null;

@@ -8,7 +8,7 @@ import io.flomd.wire.ReturnCode;
 enum LeaseAnswer {
     HELD,
     WAITING,
-    /** The server rejected a maximum or minimum hold time in the message, and changed nothing. */
+    /** The server rejected a maximum or keep time in the message, and changed nothing. */
     BAD_VALUE,
     /**
      * The server already has a request with this number, but with different locks or modes. The server changed nothing.

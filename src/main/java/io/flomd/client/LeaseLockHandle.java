@@ -67,8 +67,8 @@ final class LeaseLockHandle implements LockHandle {
     @GuardedBy("this")
     private @Nullable CompletableFuture<Boolean> downgrade;
     /**
-     * The exception for a maximum or minimum hold time that the server refused, or null. It is saved here until it can
-     * be thrown to the application.
+     * The exception for a maximum or keep time that the server refused, or null. It is saved here until it can be
+     * thrown to the application.
      */
     @GuardedBy("this")
     private @Nullable FlomException refusedTime;

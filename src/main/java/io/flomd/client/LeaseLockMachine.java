@@ -41,7 +41,7 @@ final class LeaseLockMachine {
         LOST,
         /**
          * The application has released the lock, but the client delays the release message until a server has confirmed
-         * the minimum hold time.
+         * the keep time.
          */
         KEEPING,
         /** The client has released the lock or withdrawn the request, but no server has confirmed that. */
@@ -121,9 +121,9 @@ final class LeaseLockMachine {
     private long endNanos = NO_EXPIRY;
     /** The expiry time that the application has asked for, or null if it never extended the lock. */
     private @Nullable Long wantedNanos;
-    /** The end of a minimum hold time that no server has confirmed yet, or null if there is none. */
+    /** The end of a keep time that no server has confirmed yet, or null if there is none. */
     private @Nullable Long keptUntilNanos;
-    /** When the client last asked for a longer maximum or minimum hold time; null if it never has. */
+    /** When the client last asked for a longer maximum or keep time; null if it never has. */
     private @Nullable Long timeAskedNanos;
 
     /** Whether a server has confirmed the latest keep time that the holder asked for, if any. */
@@ -174,7 +174,7 @@ final class LeaseLockMachine {
                 long holdMillis = extensionMillis == 0 ? 0 : Math.max(extensionMillis, keepMillis);
                 yield new Message(Verb.UPDATE, nowNanos, wanted, holdMillis, keepMillis);
             }
-            // Send an unconfirmed minimum hold time before the release. Otherwise the server would grant the lock to
+            // Send an unconfirmed keep time before the release. Otherwise the server would grant the lock to
             // the next client immediately.
             case KEEPING, RELEASING ->
                 new Message(keepMillis > 0 ? Verb.UPDATE : Verb.RELEASE, nowNanos, wanted, 0, keepMillis);

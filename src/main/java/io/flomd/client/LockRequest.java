@@ -211,8 +211,8 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy with a minimum hold time, for a job that must run only once per period. No other client can
-     * acquire the lock for this long after it is granted, even if it is released earlier or its holder exits.
+     * Returns a copy with a keep time, for a job that must run only once per period. No other client can acquire the
+     * lock for this long after it is granted, even if it is released earlier or its holder exits.
      *
      * <p>Only simple and hierarchical resources and semaphores support this. The client needs a
      * {@linkplain ClientSettings.Builder#lease lease}.
@@ -224,7 +224,7 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy with a minimum hold time.
+     * Returns a copy with a keep time.
      *
      * @deprecated use {@link #keepFor}
      */
@@ -465,7 +465,7 @@ public final class LockRequest {
         return terms.holdMillis();
     }
 
-    /** Returns the minimum hold time in milliseconds; 0 for none. */
+    /** Returns the keep time in milliseconds; 0 for none. */
     public long keepMillis() {
         return terms.keepMillis();
     }
@@ -496,8 +496,8 @@ public final class LockRequest {
     }
 
     /**
-     * Returns one request for each lock, in the order of acquisition. Only the last request has the maximum and minimum
-     * hold times, because these times start when all locks have been granted.
+     * Returns one request for each lock, in the order of acquisition. Only the last request has the maximum and keep
+     * times, because these times start when all locks have been granted.
      */
     public List<LockRequest> parts() {
         if (others.isEmpty()) {

@@ -50,7 +50,7 @@ record TcpTransport(
      * @param connectAttempt aborts this call by closing the socket if the attempt is abandoned
      */
     static TcpTransport connect(
-            InetSocketAddress address, Duration timeout, Keepalive keepalive, ConnectAttempt connectAttempt)
+            InetSocketAddress address, Duration timeout, Keepalive keepalive, Abandonable connectAttempt)
             throws IOException {
         Socket socket = new Socket();
         try {

@@ -30,7 +30,7 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
      *
      * @throws SocketTimeoutException if the server does not accept the connection in time
      */
-    static UnixTransport connect(Path path, Duration limit, ConnectAttempt connectAttempt) throws IOException {
+    static UnixTransport connect(Path path, Duration limit, Abandonable connectAttempt) throws IOException {
         SocketChannel channel = connected(path, limit, connectAttempt);
         try {
             channel.configureBlocking(false);
@@ -43,8 +43,7 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
         }
     }
 
-    private static SocketChannel connected(Path path, Duration limit, ConnectAttempt connectAttempt)
-            throws IOException {
+    private static SocketChannel connected(Path path, Duration limit, Abandonable connectAttempt) throws IOException {
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             channel.configureBlocking(false);
@@ -62,7 +61,7 @@ record UnixTransport(SocketChannel channel, Selector readable, Path path) implem
         return connectBlocking(path, limit, connectAttempt);
     }
 
-    private static SocketChannel connectBlocking(Path path, Duration limit, ConnectAttempt connectAttempt)
+    private static SocketChannel connectBlocking(Path path, Duration limit, Abandonable connectAttempt)
             throws IOException {
         SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         Watchdog watchdog = new Watchdog(limit, () -> Transport.closeQuietly(channel));

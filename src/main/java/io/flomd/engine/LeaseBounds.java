@@ -19,8 +19,8 @@ public record LeaseBounds(Duration minTtl, Duration maxTtl, Duration maxHold, Du
     }
 
     /**
-     * Checks a minimum hold time. Returns null if it is allowed, and otherwise a description of the allowed values for
-     * use in an error message.
+     * Checks a keep time. Returns null if it is allowed, and otherwise a description of the allowed values for use in
+     * an error message.
      *
      * @param holdMillis time after which the lock ends; 0 for never
      */

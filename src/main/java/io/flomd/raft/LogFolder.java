@@ -101,7 +101,7 @@ record LogFolder(Path path) {
 
     /** Returns the highest term that this node has seen. */
     long term() throws IOException {
-        return Long.parseLong(NodeRecord.values(Files.readAllBytes(current().resolve(METADATA)))
+        return Long.parseLong(PropertiesFile.values(Files.readAllBytes(current().resolve(METADATA)))
                 .getProperty("term", "0"));
     }
 

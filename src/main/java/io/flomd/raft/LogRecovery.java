@@ -4,6 +4,7 @@ import io.flomd.raft.LogFile.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -17,9 +18,10 @@ import org.slf4j.LoggerFactory;
  * node refuses to start.
  */
 final class LogRecovery {
-    private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
+    /** The name is that of earlier releases, because logging settings may refer to it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.raft.LogRecovery");
 
-    private static final byte[] HEADER = Utf8.encode(LogFile.HEADER);
+    private static final byte[] HEADER = LogFile.HEADER.getBytes(StandardCharsets.UTF_8);
 
     private LogRecovery() {}
 

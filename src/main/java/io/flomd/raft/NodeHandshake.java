@@ -40,7 +40,7 @@ record NodeHandshake(
      * @throws IllegalArgumentException if it is not valid
      */
     static NodeHandshake of(byte[] bytes) {
-        Properties values = NodeRecord.values(bytes);
+        Properties values = PropertiesFile.values(bytes);
         return new NodeHandshake(
                 NodeRecord.of(values),
                 Integer.parseInt(values.getProperty("level", "0")),

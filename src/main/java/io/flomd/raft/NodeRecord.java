@@ -1,10 +1,6 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.MemberIds;
-import java.io.IOException;
-import java.io.StringReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
@@ -169,17 +165,7 @@ record NodeRecord(
      * @throws IllegalArgumentException if it is not valid
      */
     static NodeRecord of(byte[] bytes) {
-        return of(values(bytes));
-    }
-
-    static Properties values(byte[] bytes) {
-        Properties values = new Properties();
-        try {
-            values.load(new StringReader(new String(bytes, StandardCharsets.UTF_8)));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return values;
+        return of(PropertiesFile.values(bytes));
     }
 
     static NodeRecord of(Properties values) {

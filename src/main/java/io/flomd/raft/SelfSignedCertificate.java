@@ -13,6 +13,7 @@ import static io.flomd.tls.Der.element;
 
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.Signature;
@@ -48,11 +49,11 @@ final class SelfSignedCertificate {
                         element(
                                 SEQUENCE,
                                 element(OBJECT_ID, COMMON_NAME),
-                                element(UTF8_STRING, Utf8.encode(commonName)))));
+                                element(UTF8_STRING, commonName.getBytes(StandardCharsets.UTF_8)))));
         byte[] validity = element(
                 SEQUENCE,
-                element(UTC_TIME, Utf8.encode("700101000000Z")),
-                element(GENERALIZED_TIME, Utf8.encode("99991231235959Z")));
+                element(UTC_TIME, "700101000000Z".getBytes(StandardCharsets.UTF_8)),
+                element(GENERALIZED_TIME, "99991231235959Z".getBytes(StandardCharsets.UTF_8)));
         byte[] content = element(
                 SEQUENCE,
                 element(CONTEXT_0, element(INTEGER, V3)),

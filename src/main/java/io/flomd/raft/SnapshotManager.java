@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * because a follower loses its clients' sessions if it has to install a snapshot.
  */
 final class SnapshotManager implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotManager.class);
+    /** The name is that of earlier releases, because logging settings may refer to it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.raft.SnapshotManager");
 
     private static final long NONE = -1;
 

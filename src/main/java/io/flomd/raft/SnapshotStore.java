@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * one thread at a time may modify the store.
  */
 final class SnapshotStore implements StateMachineStorage {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
+    /** The name is that of earlier releases, because logging settings may refer to it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.raft.SnapshotStore");
 
     private static final String ANY = "snapshot.";
     private static final String RECEIVED = "snapshot-";

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The minimum hold times ({@link Locked#keepFor}) of the locked method calls that a thread has completed.
+ * The keep times ({@link Locked#keepFor}) of the locked method calls that a thread has completed.
  *
  * <p>While a transaction of the thread still holds the lock, or a path above it, further calls reuse that lock and
  * never reach the server. The client must therefore enforce these times itself. Not thread-safe.
@@ -24,7 +24,7 @@ final class KeepTimes {
     /** When each keep time ends, in the order of the calls. */
     private final Map<Kept, Long> endNanos = new LinkedHashMap<>();
 
-    /** Records the minimum hold time of the request, if it has one. */
+    /** Records the keep time of the request, if it has one. */
     void add(FlomClient client, LockRequest request, long beginNanos) {
         if (request.keepMillis() > 0) {
             long nanos = Duration.ofMillis(request.keepMillis()).toNanos();
@@ -37,10 +37,7 @@ final class KeepTimes {
         }
     }
 
-    /**
-     * Returns how long the recorded minimum hold times still block any of these single-lock requests; zero if none
-     * does.
-     */
+    /** Returns how long the recorded keep times still block any of these single-lock requests; zero if none does. */
     Duration remaining(FlomClient client, List<LockRequest> parts) {
         long now = System.nanoTime();
         forgetEnded(now);

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread must never wait for itself. The call therefore reuses those locks of its thread that already cover its
  * names, and acquires the remaining names {@linkplain LockRequest#beside beside} the thread's other locks.
  *
- * <p>A minimum hold time ({@link Locked#keepFor}) applies only to the names of the method that declares it. After that
- * method has returned, the minimum hold time blocks further calls on the same thread, just as it blocks other clients.
- * The exception is a call that is nested in a running call whose locks cover its names.
+ * <p>A keep time ({@link Locked#keepFor}) applies only to the names of the method that declares it. After that method
+ * has returned, the keep time blocks further calls on the same thread, just as it blocks other clients. The exception
+ * is a call that is nested in a running call whose locks cover its names.
  */
 final class LockSelection {
     /**
@@ -58,7 +58,7 @@ final class LockSelection {
         Duration wait = Duration.ofMillis(request.waitLimitMillis());
         Duration kept = thread.keepTimes.remaining(client.client, outsideCalls);
         if (kept.compareTo(wait) > 0) {
-            // An earlier call's minimum hold time outlasts this call's timeout, so waiting is pointless. Still ask the
+            // An earlier call's keep time outlasts this call's timeout, so waiting is pointless. Still ask the
             // server, without waiting: its refusal names the holder, and it grants the lock if an operator has revoked
             // the earlier one.
             return acquire(request.notWaiting(), false);
@@ -67,7 +67,7 @@ final class LockSelection {
         }
         List<ResourceName> missing = reuseCoveringLocks();
         if (request.keepMillis() > 0 && !missing.isEmpty()) {
-            // Request all names again, so that one lock carries the minimum hold time for all of them.
+            // Request all names again, so that one lock carries the keep time for all of them.
             used.clear();
         }
         extendHoldTimes();
@@ -94,9 +94,8 @@ final class LockSelection {
     }
 
     /**
-     * Waits until the minimum hold time of an earlier call has passed, and returns how long it waited. The wait ends
-     * early if the thread loses a lock that overlaps the request, because the server enforces the remaining time from
-     * then on.
+     * Waits until the keep time of an earlier call has passed, and returns how long it waited. The wait ends early if
+     * the thread loses a lock that overlaps the request, because the server enforces the remaining time from then on.
      */
     private Duration awaitKeepTime(Duration kept) throws InterruptedException {
         long begin = System.nanoTime();
@@ -191,8 +190,8 @@ final class LockSelection {
     }
 
     /**
-     * Applies the minimum hold time when the thread's existing locks already cover the request. If those locks are
-     * broader than the request, a separate lock is acquired if possible, so that only the requested names stay blocked.
+     * Applies the keep time when the thread's existing locks already cover the request. If those locks are broader than
+     * the request, a separate lock is acquired if possible, so that only the requested names stay blocked.
      */
     private void keepCoveredNames() throws InterruptedException {
         Duration time = Duration.ofMillis(request.keepMillis());
@@ -200,8 +199,8 @@ final class LockSelection {
                 used.stream().flatMap(lock -> lock.held().parts().stream()).allMatch(this::isRequested);
         ThreadHold keeper = isExact ? null : tryAcquireKeeper();
         if (keeper == null) {
-            // The server refuses the separate lock if the minimum hold time of an earlier call already blocks these
-            // names. In that case, do not apply a minimum hold time to the thread's broader locks.
+            // The server refuses the separate lock if the keep time of an earlier call already blocks these
+            // names. In that case, do not apply a keep time to the thread's broader locks.
             if (isExact
                     || thread.keepTimes
                             .remaining(client.client, request.parts())
@@ -210,7 +209,7 @@ final class LockSelection {
             }
         } else if (used.stream().allMatch(this::isUsedByCall)) {
             // Hold the separate lock until the enclosing call returns, so that further nested calls can extend its
-            // minimum hold time.
+            // keep time.
             used.stream()
                     .map(lock -> Objects.requireNonNull(thread.outermostCall(lock)))
                     .max(Comparator.comparingInt(call -> call.depth))
@@ -228,8 +227,8 @@ final class LockSelection {
     }
 
     /**
-     * Acquires an additional lock whose only purpose is to carry the minimum hold time. Returns null if it is not
-     * granted immediately.
+     * Acquires an additional lock whose only purpose is to carry the keep time. Returns null if it is not granted
+     * immediately.
      */
     private @Nullable ThreadHold tryAcquireKeeper() throws InterruptedException {
         List<HeldLock> own = ownLocks(request);

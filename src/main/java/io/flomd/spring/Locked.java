@@ -89,8 +89,8 @@ public @interface Locked {
     String holdFor() default "";
 
     /**
-     * The minimum hold time: no other client gets the lock for this long, even if the method returns earlier. This
-     * keeps a host whose clock is behind from running a scheduled job a second time. By default there is none.
+     * The keep time: no other client gets the lock for this long, even if the method returns earlier. This keeps a host
+     * whose clock is behind from running a scheduled job a second time. By default there is none.
      */
     String keepFor() default "";
 

@@ -314,8 +314,8 @@ final class LockedMethod {
     }
 
     /**
-     * Returns a request whose only purpose is to apply the minimum hold time. It is used for names that the thread's
-     * other locks already cover.
+     * Returns a request whose only purpose is to apply the keep time. It is used for names that the thread's other
+     * locks already cover.
      */
     LockRequest requestToKeep(List<ResourceName> resources) {
         return locks(resources).notWaiting();

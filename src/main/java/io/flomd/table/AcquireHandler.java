@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ final class AcquireHandler {
     /** Returns the reason for the refusal, or null if the request was not refused. */
     @Nullable
     Refusal acquire(Session session, long number, AcquireRequest original) {
-        AcquireRequest request = original.atLevel(table.state.level);
+        AcquireRequest request = atLevel(original, table.state.level);
         if (table.state.level >= LockTable.LEVEL_3) {
             table.liveCounts.waitingTasks.onNewRequest(request.task(), table.memory);
         }
@@ -360,5 +361,24 @@ final class AcquireHandler {
                 immediate
                         ? new LockEffect.AwaitsCreation(session.id, number, request.resource(), wait.mode())
                         : new LockEffect.Enqueued(session.id, number, request.resource(), wait.mode(), false, null));
+    }
+
+    /** Returns the request without the features that a table at the given level does not support. */
+    static AcquireRequest atLevel(AcquireRequest request, int level) {
+        if (level >= LockTable.LEVEL_3
+                || request.compound() != null
+                || (level >= LockTable.TASKS_LEVEL && !request.needsLevel3())) {
+            return request;
+        }
+        int known = request.resource().type() == ResourceType.SET ? 0 : request.quantity();
+        return new AcquireRequest(
+                request.resource(),
+                request.mode(),
+                known,
+                request.mayWait(),
+                request.mayCreate(),
+                request.lifespanMillis(),
+                level < LockTable.TASKS_LEVEL ? null : request.task(),
+                AcquireOptions.NONE);
     }
 }

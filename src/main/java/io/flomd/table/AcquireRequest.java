@@ -105,7 +105,15 @@ public record AcquireRequest(
         }
         List<AcquireRequest> locks = new ArrayList<>();
         for (RequestPart part : compound.parts()) {
-            locks.add(new CompoundRequest.Part(part, null).request(this, task));
+            locks.add(new AcquireRequest(
+                    part.resource(),
+                    part.mode(),
+                    part.quantity(),
+                    mayWait,
+                    part.mayCreate(),
+                    part.lifespanMillis(),
+                    task,
+                    options.withElement(part.element())));
         }
         return locks;
     }
@@ -119,26 +127,7 @@ public record AcquireRequest(
         return new AcquireRequest(resource, mode, quantity, mayWait, mayCreate, lifespanMillis, task, others, compound);
     }
 
-    /** Returns the request without the features that a table at the given level does not support. */
-    AcquireRequest atLevel(int level) {
-        if (level >= LockTable.LEVEL_3 || compound != null || (level >= LockTable.TASKS_LEVEL && !needsLevel3())) {
-            return this;
-        }
-        int known = resource.type() == ResourceType.SET ? 0 : quantity;
-        return new AcquireRequest(
-                resource,
-                mode,
-                known,
-                mayWait,
-                mayCreate,
-                lifespanMillis,
-                level < LockTable.TASKS_LEVEL ? null : task,
-                AcquireOptions.NONE);
-    }
-
-    /**
-     * Whether the request needs {@link LockTable#LEVEL_3}. Lower table levels ignore options and the quantity of a set.
-     */
+    /** Whether the request needs table level 3. Lower table levels ignore options and the quantity of a set. */
     public boolean needsLevel3() {
         return !options.equals(AcquireOptions.NONE) || (resource.type() == ResourceType.SET && quantity > 1);
     }

@@ -68,8 +68,8 @@ final class CompoundRecords {
     }
 
     /**
-     * Writes a parent lock's family, including the child locks that are kept for their minimum hold time. The other
-     * child locks are written with their requests, and refer to the parent by its token.
+     * Writes a parent lock's family, including the child locks that are kept for their keep time. The other child locks
+     * are written with their requests, and refer to the parent by its token.
      */
     static void write(Family family, SnapshotWriter out) {
         out.writeName(family.parent.name);

@@ -228,7 +228,7 @@ final class CompoundRequest implements Groups.Member {
             locks.add(new LeasedLock(
                     requested.resource(),
                     requested.mode(),
-                    Resource.effectiveQuantity(requested.resource(), requested.quantity()),
+                    RequestPart.effectiveQuantity(requested.resource(), requested.quantity()),
                     held == null ? null : held.element,
                     held == null ? 0 : held.token,
                     held == null ? sinceMicros : held.grantedMicros,

@@ -25,9 +25,7 @@ final class EndedRequests {
      * instead.
      */
     private @Nullable RequestOutcome[] outcomes = NO_OUTCOMES;
-    /**
-     * When the minimum hold time of each kept lock ends. The array is parallel to {@link #numbers}, but may be shorter.
-     */
+    /** When the keep time of each kept lock ends. The array is parallel to {@link #numbers}, but may be shorter. */
     private long[] keptUntilMicros = SkippedNumbers.NONE;
 
     private int size;

@@ -28,7 +28,7 @@ final class Families {
     private final LockTable table;
     /** Families by the token of the parent. */
     private final NavigableMap<Long, Family> byParent = new TreeMap<>();
-    /** Families by the fencing token of each child lock that is being kept for its minimum hold time. */
+    /** Families by the fencing token of each child lock that is being kept for its keep time. */
     private final NavigableMap<Long, Family> byKeptChild = new TreeMap<>();
 
     Families(LockTable table) {
@@ -51,7 +51,7 @@ final class Families {
     }
 
     /**
-     * A child that was released before the end of its minimum hold time.
+     * A child that was released before the end of its keep time.
      *
      * @param name the name that the client requested. The lock moves to this name when the parent is removed
      */
@@ -69,7 +69,7 @@ final class Families {
          * applies only to transactional sequences.
          */
         boolean rollsBack;
-        /** Child locks that were released but are kept for their minimum hold time, by fencing token. */
+        /** Child locks that were released but are kept for their keep time, by fencing token. */
         final NavigableMap<Long, KeptChild> kept = new TreeMap<>();
         /** Waiting and running children, ordered by the arrival of their request and the index of their part. */
         private final NavigableMap<Long, Child> children = new TreeMap<>();
@@ -295,10 +295,7 @@ final class Families {
         return family == null ? 0 : family.children.size() + family.kept.size();
     }
 
-    /**
-     * If the lock is a child lock that is being kept for its minimum hold time, returns its family. Otherwise returns
-     * null.
-     */
+    /** If the lock is a child lock that is being kept for its keep time, returns its family. Otherwise returns null. */
     @Nullable
     Family ofKeptChild(Claim holder) {
         return byKeptChild.get(holder.token);
@@ -427,7 +424,9 @@ final class Families {
         Family ofParent = byParent.get(claim.token);
         if (part != null && ofChild != null) {
             ResourceName name = part.requested.resource();
-            addKept(ofChild, new KeptChild(claim, name, Resource.effectiveQuantity(name, part.requested.quantity())));
+            addKept(
+                    ofChild,
+                    new KeptChild(claim, name, RequestPart.effectiveQuantity(name, part.requested.quantity())));
         } else if (ofParent != null) {
             end(ofParent, true);
         }

@@ -59,7 +59,7 @@ final class Lease extends DeadlineQueue.Item {
         private final Object subject;
 
         LockTimes times = LockTimes.NONE;
-        /** End of the minimum hold time, in microseconds of monotonic time; 0 if there is none. */
+        /** End of the keep time, in microseconds of monotonic time; 0 if there is none. */
         long keptUntilMicros;
 
         private Request(long arrival, Object subject) {

@@ -15,7 +15,7 @@ public enum LeaseStatus {
     OTHER_REQUEST,
     /** The client released the lock or cancelled the request. */
     RELEASED,
-    /** The lock was released, but no other client gets it before the end of its minimum hold time. */
+    /** The lock was released, but no other client gets it before the end of its keep time. */
     KEPT,
     /** The lock reached its maximum hold time. */
     EXPIRED,

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * effect only in ticks that have {@code endsLeases} set. A new leader leaves that flag off at first, so that clients
  * have time to reconnect and renew. From table level 5 on, keep times do not wait for that flag.
  *
- * <p><b>Kept locks.</b> A lock that is released before its minimum hold time has passed stays locked. It moves to an
- * internal session with a lease that has no key and expires at the end of that time, so resources need no special case
- * for it. The same mechanism keeps a released parent locked while its children run ({@link Families}). Code that
- * handles a {@link Lease} must therefore allow for a null key, and must not assume that a claim stays in one session.
+ * <p><b>Kept locks.</b> A lock that is released before its keep time has passed stays locked. It moves to an internal
+ * session with a lease that has no key and expires at the end of that time, so resources need no special case for it.
+ * The same mechanism keeps a released parent locked while its children run ({@link Families}). Code that handles a
+ * {@link Lease} must therefore allow for a null key, and must not assume that a claim stays in one session.
  */
 final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private static final String RECOVERED = "the cluster was recovered, and may have lost locks of this lease";
@@ -216,7 +216,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
         renew(lease);
         Lease.Request known = lease.requests.get(command.number());
-        if (known != null && !isRepeatedBy(known, command.request().atLevel(table.state.level))) {
+        if (known != null && !isRepeatedBy(known, AcquireHandler.atLevel(command.request(), table.state.level))) {
             return views.statusOf(known, LeaseStatus.OTHER_REQUEST);
         } else if (known != null) {
             extend(known, command.times());
@@ -506,7 +506,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(named.keepMicros()));
         }
         // Only ever move the deadline later, so that an unlimited hold time stays unlimited. The deadline must also not
-        // come before the end of the minimum hold time.
+        // come before the end of the keep time.
         long micros = Math.max(named.holdMicros(), request.keptUntilMicros - now());
         if (micros > 0) {
             deadlines.schedule(request, Math.max(request.deadlineMicros(), fromNow(micros)));

@@ -256,8 +256,8 @@ public sealed interface LockEffect {
     }
 
     /**
-     * The lease has given up the lock, but the lock stays in place until its minimum hold time has passed or its
-     * children have finished. It has moved to an internal session.
+     * The lease has given up the lock, but the lock stays in place until its keep time has passed or its children have
+     * finished. It has moved to an internal session.
      *
      * @param keeper the new session
      * @param heldMicros time for which the lease held the lock

@@ -56,8 +56,8 @@ public final class MemoryEstimate {
     /** Size of the internal session of a kept lock, excluding its claim. */
     private static final long KEPT = 360;
     /**
-     * Size of a lease request. It includes the memory needed to keep the lock for its minimum hold time, so that a
-     * release never fails for lack of memory.
+     * Size of a lease request. It includes the memory needed to keep the lock for its keep time, so that a release
+     * never fails for lack of memory.
      */
     static final long LEASE_REQUEST = KEPT + ATTACHMENT;
 

@@ -270,7 +270,7 @@ final class PageBuilder {
     }
 
     private boolean isSelected(Claim claim) {
-        RequestView request = query.withChildren() ? RequestView.of(table.families, claim) : null;
+        RequestView request = query.withChildren() ? RequestViews.of(table.families, claim) : null;
         return canConflict(claim.name)
                 || (request != null && canConflict(request.part(claim.name).name()));
     }
@@ -279,7 +279,7 @@ final class PageBuilder {
         addSession(wait.session);
         CompoundRequest compound = wait.session.compound(wait.number);
         if (compound != null) {
-            requests.put(new RequestView.Id(wait.session.id, wait.number), RequestView.of(table.families, compound));
+            requests.put(new RequestView.Id(wait.session.id, wait.number), RequestViews.of(table.families, compound));
         }
         awaiting.add(new LockView.Waiter(
                 wait.session.id,
@@ -303,7 +303,7 @@ final class PageBuilder {
         addSession(owner);
         if (owner.hasCompounds() || !table.families.isEmpty()) {
             requests.computeIfAbsent(
-                    new RequestView.Id(owner.id, claim.request), id -> RequestView.of(table.families, claim));
+                    new RequestView.Id(owner.id, claim.request), id -> RequestViews.of(table.families, claim));
         }
     }
 

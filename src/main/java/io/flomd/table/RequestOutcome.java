@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Outcome of a lease request.
  *
- * @param keptUntilMicros end of the minimum hold time of a released lock, in microseconds of monotonic time; 0 if it
- *     was free at once
+ * @param keptUntilMicros end of the keep time of a released lock, in microseconds of monotonic time; 0 if it was free
+ *     at once
  */
 record RequestOutcome(LeaseStatus status, @Nullable Refusal refusal, long keptUntilMicros) {
     static final RequestOutcome RELEASED = new RequestOutcome(LeaseStatus.RELEASED, null, 0);

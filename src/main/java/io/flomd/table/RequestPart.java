@@ -49,9 +49,20 @@ public record RequestPart(
     /** Whether this part and the other one ask for the same lock, ignoring the mode. */
     boolean isSameLock(RequestPart other) {
         return resource.equals(other.resource)
-                && Resource.effectiveQuantity(resource, quantity)
-                        == Resource.effectiveQuantity(resource, other.quantity)
+                && effectiveQuantity(resource, quantity) == effectiveQuantity(resource, other.quantity)
                 && Objects.equals(element, other.element)
                 && Objects.equals(parent, other.parent);
+    }
+
+    /**
+     * Returns the number of units or set elements that the table counts; 0 for a single element and for types without a
+     * quantity.
+     */
+    static int effectiveQuantity(ResourceName name, int quantity) {
+        return switch (name.type()) {
+            case NUMERIC -> quantity;
+            case SET -> quantity > 1 ? quantity : 0;
+            case SIMPLE, HIERARCHICAL, SEQUENCE, TIMESTAMP -> 0;
+        };
     }
 }

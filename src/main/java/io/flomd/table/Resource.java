@@ -109,15 +109,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
      * quantity.
      */
     static int effectiveQuantity(AcquireRequest request) {
-        return effectiveQuantity(request.resource(), request.quantity());
-    }
-
-    static int effectiveQuantity(ResourceName name, int quantity) {
-        return switch (name.type()) {
-            case NUMERIC -> quantity;
-            case SET -> quantity > 1 ? quantity : 0;
-            case SIMPLE, HIERARCHICAL, SEQUENCE, TIMESTAMP -> 0;
-        };
+        return RequestPart.effectiveQuantity(request.resource(), request.quantity());
     }
 
     /** Whether the claim can ever be granted. */

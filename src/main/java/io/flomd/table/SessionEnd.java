@@ -13,7 +13,7 @@ public enum SessionEnd {
     NODE_LOST,
     /** The client did not renew its lease in time. */
     EXPIRED,
-    /** The minimum hold time of a kept lock has passed. */
+    /** The keep time of a kept lock has passed. */
     KEPT_LONG_ENOUGH,
     /** The server was shutting down, and the session held no lock. */
     RETIRED,

@@ -20,7 +20,7 @@ public record SessionId(int nodeId, long counter) implements Comparable<SessionI
         return nodeId == LEASES;
     }
 
-    /** Whether this session only keeps a lock for its minimum hold time, without a client. */
+    /** Whether this session only keeps a lock for its keep time, without a client. */
     public boolean isKept() {
         return nodeId == KEPT;
     }

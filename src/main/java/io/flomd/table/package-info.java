@@ -27,7 +27,7 @@
  *       <i>holder</i>.
  *   <li>A <i>barrier</i> is a waiter that later requests must not overtake.
  *   <li>A <i>compound</i> request asks for several locks or refers to held locks. All other requests are <i>plain</i>.
- *   <li>A <i>kept</i> lock has been released, but stays locked for its minimum hold time or for its child locks.
+ *   <li>A <i>kept</i> lock has been released, but stays locked for its keep time or for its child locks.
  *   <li>The <i>table level</i> is the version of the rules that all nodes of a cluster apply.
  * </ul>
  */

@@ -70,6 +70,8 @@ final class FastRequestParser {
         boolean tokenWanted = skip(MessageWriter.TOKEN) && number() != 0;
         String process = skip(MessageWriter.PROCESS) ? text() : null;
         String task = skip(MessageWriter.TASK) ? text() : null;
+        int request = requestNumber();
+        int limitMillis = request != 0 && skip(MarkupName.LIMIT.attribute) ? positive() : 0;
         require(MessageWriter.CLOSE);
         require(MessageWriter.END);
         return unexpected
@@ -85,7 +87,9 @@ final class FastRequestParser {
                         tokenWanted,
                         process,
                         null,
-                        null,
+                        request == 0
+                                ? null
+                                : new LeaseRequestAttributes(null, null, request, limitMillis, 0, 0, false, null),
                         task,
                         null);
     }
@@ -96,9 +100,12 @@ final class FastRequestParser {
         int nameTo = endOfValue();
         require(MessageWriter.ROLLBACK);
         boolean rollback = number() != 0;
+        int request = requestNumber();
         require(MessageWriter.BLANK_CLOSE);
         require(MessageWriter.END);
-        return unexpected ? null : new FlomMessage.Unlock(Base64Name.decode(bytes, nameFrom, nameTo), rollback);
+        return unexpected
+                ? null
+                : new FlomMessage.Unlock(Base64Name.decode(bytes, nameFrom, nameTo), rollback, request);
     }
 
     /** Skips the word if it comes next, and returns whether it did. */
@@ -122,6 +129,16 @@ final class FastRequestParser {
             unexpected |= b < ' ' || b == '&' || b == '<';
         }
         return at;
+    }
+
+    /** Returns the number of a lease's request, or 0 if the message has none. */
+    private int requestNumber() {
+        return skip(MarkupName.REQUEST.attribute) ? positive() : 0;
+    }
+
+    private int positive() {
+        unexpected |= at < limit && bytes[at] == '0';
+        return number();
     }
 
     private int number() {

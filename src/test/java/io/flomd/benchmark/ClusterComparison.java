@@ -13,7 +13,8 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Compares a three-node flomd cluster with a three-node etcd cluster on this machine, and prints the table for
- * {@code src/docs/performance.md}. Both write every change to disk before they respond. Requires a C compiler and etcd.
+ * {@code src/docs/performance.md}. Both write every change to disk before they respond, and their clients use leases
+ * and wait for each release. Requires a C compiler and etcd.
  *
  * <p>Usage: {@code ClusterComparison flomd.jar [rounds [seconds]]}. With {@code -Dbaseline=old.jar}, three nodes of
  * that build replace etcd.
@@ -110,7 +111,7 @@ public final class ClusterComparison implements AutoCloseable {
     }
 
     private Figures load(ServerProcess server, int clients) throws IOException {
-        LoadTarget node = new LoadTarget("node", "flom", server.pid(), server.lockPort(), true, () -> {});
+        LoadTarget node = new LoadTarget("node", "leases", server.pid(), server.lockPort(), true, () -> {});
         LoadPrograms.Figures figures = programs.measure(node, "own " + clients + " 1", seconds);
         return new Figures(figures.perSecond(), figures.median());
     }

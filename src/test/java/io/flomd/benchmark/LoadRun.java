@@ -3,11 +3,14 @@ package io.flomd.benchmark;
 import io.flomd.benchmark.LoadPrograms.Figures;
 import io.netty.channel.uring.IoUring;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.springframework.util.FileSystemUtils;
 
 /**
  * Measures the lock throughput over loopback, and compares it with Redis and with a baseline server that only sends a
@@ -55,16 +58,35 @@ public final class LoadRun {
         int rounds = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 5;
         LoadRun run = new LoadRun(rounds, arguments.length > 3 ? Double.parseDouble(arguments[3]) : 1);
         List<LoadTarget> targets = new ArrayList<>();
+        Path folder = Files.createTempDirectory("flomd-load");
         try {
             switch (table) {
                 case "servers" -> {
+                    InstalledRelease release = InstalledRelease.of(Path.of(arguments[0]), folder.resolve("flomd"));
+                    targets.add(LoadTarget.installed("flomd, no lease", "flom", release));
+                    targets.add(LoadTarget.installed("flomd, lease", "leases", release));
+                    targets.addAll(LoadTarget.redis("Redis"));
+                    targets.add(LoadTarget.installed(
+                            "flomd, lease, on disk",
+                            "leases",
+                            release,
+                            "--flom.cluster.data-directory=" + folder.resolve("data")));
+                    targets.addAll(LoadTarget.redis(
+                            "Redis, on disk",
+                            "--appendonly",
+                            "yes",
+                            "--appendfsync",
+                            "always",
+                            "--dir",
+                            folder.toString()));
+                }
+                case "transports" -> {
                     targets.add(LoadTarget.ceiling(run.programs));
                     targets.add(LoadTarget.flomd("flomd", "flom", arguments[0]));
                     if (IoUring.isAvailable()) {
                         targets.add(LoadTarget.flomd(
                                 "flomd with io_uring", "flom", arguments[0], "--flom.server.transport=io_uring"));
                     }
-                    targets.addAll(LoadTarget.redis());
                 }
                 case "loops" -> {
                     for (int loops = 1; loops <= 4; loops++) {
@@ -82,7 +104,7 @@ public final class LoadRun {
                             arguments[0],
                             "--flom.access.rules=deny what=lock resource=secret"));
                 }
-                default -> throw new IllegalArgumentException(table + " is not servers, loops or extras");
+                default -> throw new IllegalArgumentException(table + " is not servers, transports, loops or extras");
             }
             for (LoadTarget target : targets) {
                 run.warmUp(target);
@@ -97,6 +119,7 @@ public final class LoadRun {
             for (LoadTarget target : targets) {
                 target.close();
             }
+            FileSystemUtils.deleteRecursively(folder);
         }
     }
 

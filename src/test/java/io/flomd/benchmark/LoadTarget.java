@@ -1,5 +1,11 @@
 package io.flomd.benchmark;
 
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomClient;
+import io.flomd.client.LockRequest;
+import io.flomd.client.ServerAddress;
 import io.flomd.testing.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -9,6 +15,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -42,18 +50,34 @@ record LoadTarget(String name, String protocol, long pid, int port, boolean isJa
         return new LoadTarget(name, protocol, server.pid(), server.lockPort(), true, server);
     }
 
-    /** Starts Redis without persistence. Returns an empty list if Redis is not installed. */
-    static List<LoadTarget> redis() throws IOException {
+    /** Starts an installed server through its script, and waits until it grants locks. */
+    static LoadTarget installed(String name, String protocol, InstalledRelease release, String... more)
+            throws IOException {
+        int port = FreePorts.one();
+        Process process = release.startInstalled(port, 0, more);
+        awaitListening(port);
+        try (FlomClient client = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", port)))) {
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> client.acquire(LockRequest.of("ready")).close());
+        }
+        return new LoadTarget(name, protocol, process.pid(), port, true, process::destroyForcibly);
+    }
+
+    /** Starts Redis without snapshots. Returns an empty list if Redis is not installed. */
+    static List<LoadTarget> redis(String name, String... more) throws IOException {
         if (!Files.isExecutable(Path.of("/usr/bin/redis-server"))) {
             return List.of();
         }
         int port = FreePorts.one();
-        Process process = new ProcessBuilder(
-                        "redis-server", "--port", String.valueOf(port), "--bind", "127.0.0.1", "--save", "")
+        List<String> command = new ArrayList<>(
+                List.of("redis-server", "--port", String.valueOf(port), "--bind", "127.0.0.1", "--save", ""));
+        command.addAll(List.of(more));
+        Process process = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         awaitListening(port);
-        return List.of(new LoadTarget("Redis", "redis", process.pid(), port, false, process::destroyForcibly));
+        return List.of(new LoadTarget(name, "redis", process.pid(), port, false, process::destroyForcibly));
     }
 
     private static void awaitListening(int port) throws IOException {

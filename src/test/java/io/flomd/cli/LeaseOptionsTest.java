@@ -79,13 +79,13 @@ class LeaseOptionsTest {
         LockRequest request = LockRequest.of("a");
         assertThat(LeaseOptions.withTimes(request, read("--hold=1m --kill-after=2s true"))
                         .holdMillis())
-                .isEqualTo(60_000 + 2_000 + ProcessTree.KILL_LIMIT_MILLIS);
+                .isEqualTo(60_000 + 2_000 + Termination.KILL_LIMIT_MILLIS);
         assertThat(LeaseOptions.withTimes(request, read("--hold=1m --on-lost=continue true"))
                         .holdMillis())
                 .isEqualTo(60_000);
         assertThat(LeaseOptions.withTimes(request, read("--hold=2147483647 --kill-after=2147483647 true"))
                         .holdMillis())
-                .isEqualTo(2L * Integer.MAX_VALUE + ProcessTree.KILL_LIMIT_MILLIS);
+                .isEqualTo(2L * Integer.MAX_VALUE + Termination.KILL_LIMIT_MILLIS);
         assertThat(LeaseOptions.withTimes(request, read("--lease true"))).isEqualTo(request);
     }
 

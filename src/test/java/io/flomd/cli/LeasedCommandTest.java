@@ -79,7 +79,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void refusesSecondJobDuringMinimumHoldTime() {
+    void refusesSecondJobDuringKeepTime() {
         Path log = dir.resolve("log");
         String[] job = {"-r", "/nightly", "-o", "0", "--keep=1h", "--", "sh", "-c", "echo ran >> " + log};
         assertThat(flom(job)).isEqualTo(new CommandRun(0, "", ""));
@@ -91,7 +91,7 @@ class LeasedCommandTest {
     }
 
     @Test
-    void delaysNextJobUntilMinimumHoldTimeEnds() {
+    void delaysNextJobUntilKeepTimeEnds() {
         long begin = System.nanoTime();
         assertThat(flom("-r", "/nightly", "--keep=1s", "--", "true").exitStatus())
                 .isZero();

@@ -126,7 +126,7 @@ class ChildLocksTest extends ClientFixture {
     }
 
     @Test
-    void keepsChildLockForItsMinimumHoldTimeAfterParentIsReleased() throws Exception {
+    void keepsChildLockForItsKeepTimeAfterParentIsReleased() throws Exception {
         FlomClient client = client(true);
         HeldLock parent = client.acquire(PROD);
         client.acquire(DB.under(parent).keepFor(Duration.ofHours(1))).release();

@@ -369,7 +369,7 @@ class ClientLeaseTest {
 
     /**
      * If the client resent a withdrawn request, a server might grant it. The unused lock would then stay held for its
-     * minimum hold time.
+     * keep time.
      */
     @Test
     void doesNotResendCancelledRequest() throws Exception {
@@ -494,7 +494,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void keepsLockUnavailableForMinimumHoldTimeAfterRelease() throws Exception {
+    void keepsLockUnavailableForKeepTimeAfterRelease() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             client.acquire(REQUEST.keepFor(Duration.ofSeconds(5))).release();
@@ -511,7 +511,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void holderCanSetMinimumHoldTimeBeforeRelease() throws Exception {
+    void holderCanSetKeepTimeBeforeRelease() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -531,7 +531,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void keepsLockForMinimumHoldTimeEvenIfMaximumHoldTimeIsShorter() throws Exception {
+    void keepsLockForKeepTimeEvenIfMaximumHoldTimeIsShorter() throws Exception {
         try (FlomClient client = client(LEASE)) {
             HeldLock lock = client.acquire(REQUEST.holdFor(Duration.ofMillis(1500)));
             lock.extend(Duration.ofMillis(2000));
@@ -544,7 +544,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void keepsLockWhenServerRejectsMinimumHoldTimeAsTooLong() throws Exception {
+    void keepsLockWhenServerRejectsKeepTimeAsTooLong() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -563,7 +563,7 @@ class ClientLeaseTest {
     }
 
     @Test
-    void releasesLockEvenIfServerRejectsMinimumHoldTimeAsTooLong() throws Exception {
+    void releasesLockEvenIfServerRejectsKeepTimeAsTooLong() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);
@@ -588,11 +588,11 @@ class ClientLeaseTest {
     }
 
     /**
-     * The client sends the minimum hold time to the first node, which never confirms it. The client must send it again
-     * to the second node.
+     * The client sends the keep time to the first node, which never confirms it. The client must send it again to the
+     * second node.
      */
     @Test
-    void honorsMinimumHoldTimeWhenNodeFailsDuringRelease() throws Exception {
+    void honorsKeepTimeWhenNodeFailsDuringRelease() throws Exception {
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock lock = client.acquire(REQUEST);

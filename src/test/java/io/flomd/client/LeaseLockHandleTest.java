@@ -121,12 +121,12 @@ class LeaseLockHandleTest extends ClientFixture {
      * and repeat the job.
      */
     @Test
-    void honorsMinimumHoldTimeAfterClientLosesContact() throws Exception {
+    void honorsKeepTimeAfterClientLosesContact() throws Exception {
         try (FlomClient client = new FlomClient(settings(3).build())) {
             client.acquire(LockRequest.of("plain"));
             client.acquire(REQUEST.keepFor(Duration.ofHours(1)));
             place.freeze();
-            // This lock has no minimum hold time, so it becomes free as soon as the lease has expired.
+            // This lock has no keep time, so it becomes free as soon as the lease has expired.
             other.acquire(LockRequest.of("plain").waitingAtMost(LIMIT));
             assertThat(other.tryAcquire(REQUEST.notWaiting())).isEmpty();
             place.thaw();

@@ -285,7 +285,7 @@ class LeaseLockMachineTest {
     }
 
     @Test
-    void releasesImmediatelyWhenMinimumHoldTimeHasPassed() {
+    void releasesImmediatelyWhenKeepTimeHasPassed() {
         reach(State.KEEPING, PLAIN);
         assertThat(send().keepMillis()).isPositive();
         now += MINUTE.toNanos();

@@ -25,7 +25,7 @@ class SeveralLocksTest extends SeveralLocksContract {
     }
 
     @Test
-    void appliesMinimumHoldTimeToAllLocksInRequest() throws Exception {
+    void appliesKeepTimeToAllLocksInRequest() throws Exception {
         FlomClient client = client(true);
         HeldLock lock = client.acquire(A.and(B).holdFor(Duration.ofMinutes(1)).keepFor(Duration.ofSeconds(30)));
         assertThat(lock.tryExtend(Duration.ofMinutes(2))).isTrue();

@@ -19,7 +19,7 @@ class TcpTransportTest {
                     new java.net.InetSocketAddress("127.0.0.1", server.port()),
                     Duration.ofSeconds(1),
                     new Keepalive(33, 4, 5),
-                    new ConnectAttempt());
+                    opened -> {});
             assertThat(transport.socket().getOption(java.net.StandardSocketOptions.SO_KEEPALIVE))
                     .isTrue();
             assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPIDLE))
@@ -48,7 +48,7 @@ class TcpTransportTest {
                     new java.net.InetSocketAddress("127.0.0.1", server.port()),
                     Duration.ofSeconds(30),
                     new Keepalive(time, interval, probes),
-                    new ConnectAttempt());
+                    opened -> {});
             assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPIDLE))
                     .isEqualTo(systemTime);
             assertThat(transport.socket().getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPINTERVAL))

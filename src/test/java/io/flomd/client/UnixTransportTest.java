@@ -26,7 +26,7 @@ class UnixTransportTest {
         byte[] moreThanTheBuffer = new byte[2_000_000];
         try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             listener.bind(UnixDomainSocketAddress.of(path));
-            UnixTransport transport = UnixTransport.connect(path, LIMIT, new ConnectAttempt());
+            UnixTransport transport = UnixTransport.connect(path, LIMIT, opened -> {});
             FutureTask<Boolean> write = new FutureTask<>(() -> {
                 try {
                     Thread.currentThread().interrupt();

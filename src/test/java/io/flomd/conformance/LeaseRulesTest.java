@@ -118,7 +118,7 @@ class LeaseRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-354")
-    void enforcesMaximumAndMinimumHoldTimes() {
+    void enforcesHoldAndKeepTimes() {
         Peer peer = leased("a354");
         assertThat(peer.say(lock(1, "a354", Peer.EX + " hold=60000 keep=50000")))
                 .isEqualTo(GRANTED + " held 1");

@@ -54,7 +54,7 @@ class LeaseEndMetersTest {
     }
 
     @Test
-    void doesNotWarnWhenLeaseExpiresDuringMinimumHoldTime(CapturedOutput log) {
+    void doesNotWarnWhenLeaseExpiresDuringKeepTime(CapturedOutput log) {
         open(ANNA, "nightly");
         acquire(ANNA, 1, "/backup", 60 * SECOND);
         pass(30);

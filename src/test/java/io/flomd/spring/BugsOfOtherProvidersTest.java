@@ -93,7 +93,7 @@ class BugsOfOtherProvidersTest {
 
     /** ShedLock 2031: two processes ran a very short job in the same second, despite lockAtLeastFor. */
     @Test
-    void minimumHoldTimePreventsShortJobFromRunningTwice() throws Throwable {
+    void keepTimePreventsShortJobFromRunningTwice() throws Throwable {
         AtomicInteger runs = new AtomicInteger();
         for (Instance instance : List.of(one, other, one, other)) {
             new DefaultLockingTaskExecutor(new FlomLockProvider(instance.client))

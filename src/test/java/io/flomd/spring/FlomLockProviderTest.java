@@ -136,7 +136,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void keepsLockForMinimumHoldTime() {
+    void keepsLockForKeepTime() {
         long before = System.nanoTime();
         lock(LONG, Duration.ofSeconds(1)).unlock();
         assertThat(isFree()).isFalse();
@@ -145,7 +145,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void releasesLockOnceMinimumHoldTimeHasPassed() {
+    void releasesLockOnceKeepTimeHasPassed() {
         SimpleLock lock = lock(LONG, SHORT);
         await().pollDelay(SHORT.multipliedBy(2)).atMost(Instance.LIMIT).until(() -> !isFree());
         lock.unlock();
@@ -181,7 +181,7 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void updatesMinimumHoldTimeWhenLockIsExtended() {
+    void updatesKeepTimeWhenLockIsExtended() {
         long before = System.nanoTime();
         lock(LONG).extend(LONG, Duration.ofSeconds(1)).orElseThrow().unlock();
         assertThat(isFree()).isFalse();

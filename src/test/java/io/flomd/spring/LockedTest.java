@@ -204,7 +204,7 @@ class LockedTest {
     }
 
     @Test
-    void honorsMinimumHoldTimeOfNestedCall() throws Exception {
+    void honorsKeepTimeOfNestedCall() throws Exception {
         long begin = System.nanoTime();
         nested.a(() -> {
             nested.kept();

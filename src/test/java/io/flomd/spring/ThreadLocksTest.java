@@ -349,7 +349,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void minimumHoldTimeBlocksReacquiringLockEvenInSameTransaction() {
+    void keepTimeBlocksReacquiringLockEvenInSameTransaction() {
         run(shop -> inTransaction(manager, () -> {
             assertThat(shop.mail()).isPresent();
             assertThat(shop.mail()).isEmpty();
@@ -364,7 +364,7 @@ class ThreadLocksTest {
     }
 
     @Test
-    void honorsMinimumHoldTimeEvenIfThreadAlreadyHoldsParentPath() {
+    void honorsKeepTimeEvenIfThreadAlreadyHoldsParentPath() {
         run(shop -> inTransaction(manager, () -> {
             shop.allOrders(() -> {});
             shop.withOrder(
@@ -375,13 +375,13 @@ class ThreadLocksTest {
     }
 
     @Test
-    void nestedMethodCanReenterLockThatHasAMinimumHoldTime() {
+    void nestedMethodCanReenterLockThatHasAKeepTime() {
         run(shop -> shop.countOnce(() -> shop.take(this::write)));
         assertThat(database.queryForList("select id from writes")).hasSize(1);
     }
 
     @Test
-    void innerLockWithMinimumHoldTimeOutlivesOuterLock() {
+    void innerLockWithKeepTimeOutlivesOuterLock() {
         run(shop -> {
             shop.allOrders(() -> assertThat(List.of(shop.mail(), shop.mail())).allMatch(Optional::isPresent));
             awaitFree("/orders/7");

@@ -131,7 +131,7 @@ final class TransactionRun {
         boolean mayBeKept = hasLost ? !kept.isEmpty() : needs.stream().anyMatch(this::isKept);
         boolean isReentrant = !hasLost && needs.stream().allMatch(this::isRunning);
         if (mayBeKept && !isReentrant && !call.form().skips() && !needs.isEmpty()) {
-            // Skip this call. A lock that it needs may still be kept for its minimum hold time, so the call would
+            // Skip this call. A lock that it needs may still be kept for its keep time, so the call would
             // legitimately wait for an hour.
             return;
         }

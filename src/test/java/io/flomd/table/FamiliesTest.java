@@ -103,7 +103,7 @@ class FamiliesTest {
     }
 
     @Test
-    void childLockWithMinimumHoldTimeOutlivesParent() {
+    void childLockWithKeepTimeOutlivesParent() {
         Client parent = clients.connect(Wish.of("/prod"));
         clients.lease(Wish.of("/prod/db").under(parent.token()), new LockTimes(0, 0, 10 * SECOND))
                 .release();

@@ -83,7 +83,7 @@ class LeasesTest {
     }
 
     @Test
-    void keepsLockUntilMinimumHoldTimeHasPassed() {
+    void keepsLockUntilKeepTimeHasPassed() {
         open(ANNA, 30);
         open(BEN, 3600);
         LockTimes kept = new LockTimes(0, 0, 60 * SECOND);
@@ -223,7 +223,7 @@ class LeasesTest {
     }
 
     @Test
-    void operatorCanRevokeLockDuringItsMinimumHoldTime() {
+    void operatorCanRevokeLockDuringItsKeepTime() {
         open(ANNA, 30);
         acquire(ANNA, 1, "a", new LockTimes(0, 0, 60 * SECOND));
         release(ANNA, 1);

@@ -233,7 +233,7 @@ final class ReferenceFamilies {
 
     /**
      * Releases a lock, unless it still has running children, in which case it stays held. When it is released, each
-     * child that is still in its minimum hold time becomes an ordinary lock on the name that it requested.
+     * child that is still in its keep time becomes an ordinary lock on the name that it requested.
      */
     void release(Holder holder, boolean rollback) {
         forgetKept(holder.token());

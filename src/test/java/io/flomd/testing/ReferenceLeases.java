@@ -348,7 +348,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
     }
 
-    /** Closes the lease. Its locks are kept for their minimum hold time, unless an operator has revoked the lease. */
+    /** Closes the lease. Its locks are kept for their keep time, unless an operator has revoked the lease. */
     private void end(ReferenceLease lease, SessionEnd end, @Nullable String reason) {
         List<Request> held = lease.requests.stream()
                 .filter(request -> request.status == LeaseStatus.HELD)
@@ -429,7 +429,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         }
     }
 
-    /** Releases the kept lock with this token if its minimum hold time has passed. */
+    /** Releases the kept lock with this token if its keep time has passed. */
     void endIfKeptForChildren(long token) {
         Session keeper = state.session(new SessionId(65_537, token));
         if (keeper != null

@@ -52,7 +52,7 @@ class LeaseViewsTest {
     }
 
     @Test
-    void showsReleasedLockAsHeldDuringItsMinimumHoldTime() {
+    void showsReleasedLockAsHeldDuringItsKeepTime() {
         String secret = take("/kept", "ttl=1m&name=hourly&keep=1h");
         server.askLease(secret, "DELETE", "/locks/1", "");
         JsonNode holder = get("resources/%2Fkept").get("holders").get(0);

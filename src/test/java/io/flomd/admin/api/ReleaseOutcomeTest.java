@@ -122,7 +122,7 @@ class ReleaseOutcomeTest {
     }
 
     @Test
-    void revocationPreviewIgnoresMinimumHoldTimeOfCurrentHolder() {
+    void revocationPreviewIgnoresKeepTimeOfCurrentHolder() {
         api.askLease(ask("a", "resource=x&keep=1h"), "DELETE", "", "");
         ask("b", "resource=x");
         assertThat(outcome(tokenOf("x"))).isEqualTo("granted b");

@@ -7,6 +7,7 @@ import io.etcd.jetcd.Client;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
 import io.flomd.client.ServerAddress;
+import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
@@ -25,8 +26,9 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
  * documentation recommends, with its default settings.
  */
 enum Library {
-    FLOMD("flomd", Server.FLOMD, Library::flomd),
-    FLOMD_ON_DISK("flomd, log on disk", Server.FLOMD_ON_DISK, Library::flomd),
+    FLOMD("flomd, no lease", Server.FLOMD, port -> flomd(settings(port))),
+    FLOMD_LEASE("flomd, lease", Server.FLOMD, Library::flomdWithLease),
+    FLOMD_ON_DISK("flomd, lease, on disk", Server.FLOMD_ON_DISK, Library::flomdWithLease),
     REDISSON("Redisson", Server.REDIS, Library::redisson),
     SPRING_REDIS("Spring, Redis", Server.REDIS, Library::springRedis),
     HAZELCAST("Hazelcast", Server.HAZELCAST, Library::hazelcast),
@@ -56,11 +58,20 @@ enum Library {
     }
 
     boolean isFlomd() {
-        return this == FLOMD || this == FLOMD_ON_DISK;
+        return server == Server.FLOMD || server == Server.FLOMD_ON_DISK;
     }
 
-    private static NamedLock.Source flomd(int port) {
-        FlomClient client = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", port)));
+    private static ClientSettings.Builder settings(int port) {
+        return ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port));
+    }
+
+    /** Uses a lease as the Spring Boot starter does, so each release waits for its confirmation. */
+    private static NamedLock.Source flomdWithLease(int port) {
+        return flomd(settings(port).lease(Duration.ofSeconds(30)));
+    }
+
+    private static NamedLock.Source flomd(ClientSettings.Builder settings) {
+        FlomClient client = new FlomClient(settings.build());
         return name -> NamedLock.of(client.lock(name));
     }
 
