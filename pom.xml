@@ -1021,6 +1021,34 @@
                 </configuration>
               </execution>
               <execution>
+                <!-- src/build/check-side-sources.sh runs this. -->
+                <id>error-prone-libraries</id>
+                <configuration>
+                  <compileSourceRoots>${project.basedir}/src/libraries/starter/java</compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/error-prone-libraries</outputDirectory>
+                  <compilerArgs>
+                    <arg>-classpath</arg>
+                    <arg>${flomd.lint.classpath}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.flomd</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+              <execution>
                 <!-- src/build/lint-tests.sh runs this, and selects the files. -->
                 <id>error-prone-tests</id>
                 <configuration>

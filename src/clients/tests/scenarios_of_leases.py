@@ -12,6 +12,8 @@ from stage import DRIVERS, PROGRAMS, PYTHON, SHORT_TTL_MS, Program, Stage, scena
 
 # No renewal happens during a scenario, so only the event stream can bring news.
 LONG_TTL_MS = 3_600_000
+# The crowd sends over 30,000 requests.
+CROWD_TIMEOUT = 600
 
 
 def program(stage: Stage, name: str, url: str | None = None) -> Program:
@@ -27,11 +29,11 @@ def synchronous_steps_keep_the_lock(stage: Stage) -> None:
 @scenario(alone=True)
 def ten_thousand_waiters_and_a_thousand_holders_need_few_threads_and_sockets(stage: Stage) -> None:
     crowd = program(stage, "crowd")
-    counts = crowd.expect("counted")
+    counts = crowd.expect("counted", CROWD_TIMEOUT)
     print(stage.client, counts, flush=True)
     assert counts["threads"] <= 10
     assert counts["sockets"] <= 20
-    assert crowd.status() == 0
+    assert crowd.status(CROWD_TIMEOUT) == 0
 
 
 @scenario()

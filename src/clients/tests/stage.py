@@ -88,9 +88,9 @@ class Program:
         assert self.process.stdin
         print(json.dumps({"command": command, **arguments}), file=self.process.stdin, flush=True)
 
-    def expect(self, name: str, **members: object) -> Json:
+    def expect(self, name: str, timeout: float = TIMEOUT, /, **members: object) -> Json:
         """Return the next event, which must have this name and these members."""
-        event = self._events.get(timeout=TIMEOUT)
+        event = self._events.get(timeout=timeout)
         expected = {"event": name, **members}
         assert {key: event.get(key) for key in expected} == expected, f"expected {expected}, got {event}"
         return event
@@ -112,9 +112,9 @@ class Program:
         self.send("leave")
         return {**self.expect("error", type="LockLostError", reason=reason), "time": notification["time"]}
 
-    def status(self) -> int:
+    def status(self, timeout: float = TIMEOUT) -> int:
         """Wait until the process and its children have ended, and return its exit status."""
-        status = self.process.wait(TIMEOUT)
+        status = self.process.wait(timeout)
         for reader in self._readers:
             reader.join(TIMEOUT)
         return status

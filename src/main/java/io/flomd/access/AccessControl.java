@@ -3,8 +3,8 @@ package io.flomd.access;
 import io.flomd.access.AccessRules.AccessDecision;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.AcquireRequest;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
 import java.util.List;
 
 /**

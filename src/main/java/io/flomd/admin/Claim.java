@@ -1,11 +1,11 @@
 package io.flomd.admin;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockPage;
-import io.flomd.table.LockView;
-import io.flomd.table.RequestView;
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.RequestView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.web.ApiJson;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.flomd.admin;
 
 import io.flomd.admin.Claim.SessionClient;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.web.ApiJson;
 import java.io.StringWriter;
 import java.util.Objects;

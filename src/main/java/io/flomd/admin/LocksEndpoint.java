@@ -3,7 +3,7 @@ package io.flomd.admin;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.ViewQuery;
+import io.flomd.table.model.ViewQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.flomd.admin;
 
 import io.flomd.admin.Claim.SessionClient;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.text.EscapedText;
 import io.flomd.web.ApiJson;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.flomd.admission;
 
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LockTimes;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockTimes;
 
 /** The result of {@link Admission}. Each interface only translates it to its own protocol. */
 public sealed interface Verdict {

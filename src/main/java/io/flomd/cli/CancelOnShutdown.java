@@ -1,5 +1,7 @@
 package io.flomd.cli;
 
+import io.flomd.cli.process.Launcher;
+import io.flomd.cli.terminal.CommandContext;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

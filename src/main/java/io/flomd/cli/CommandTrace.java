@@ -1,5 +1,12 @@
 package io.flomd.cli;
 
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.Options;
+import io.flomd.cli.service.ServerContact;
+import io.flomd.cli.terminal.CInteger;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.Output;
+import io.flomd.cli.terminal.StandardStreams;
 import io.flomd.client.LockRequest;
 import io.flomd.text.EscapedText;
 import java.io.FileOutputStream;

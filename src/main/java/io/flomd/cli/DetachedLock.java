@@ -1,5 +1,13 @@
 package io.flomd.cli;
 
+import io.flomd.cli.options.CommandLine;
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.OptionValues;
+import io.flomd.cli.options.ReservationKey;
+import io.flomd.cli.service.ServerSearch;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;

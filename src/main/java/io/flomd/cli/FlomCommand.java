@@ -1,6 +1,26 @@
 package io.flomd.cli;
 
-import io.flomd.cli.CommandSettings.WithoutServer;
+import io.flomd.cli.admin.ReleaseCommand;
+import io.flomd.cli.admin.ShowCommand;
+import io.flomd.cli.options.Action;
+import io.flomd.cli.options.CommandLine;
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.CommandSettings.WithoutServer;
+import io.flomd.cli.options.FixedOutputs;
+import io.flomd.cli.options.Help;
+import io.flomd.cli.options.OptionRules;
+import io.flomd.cli.options.Options;
+import io.flomd.cli.options.RawArguments;
+import io.flomd.cli.options.SetHint;
+import io.flomd.cli.options.SettingsReader;
+import io.flomd.cli.process.Launcher;
+import io.flomd.cli.process.ProcessTree;
+import io.flomd.cli.service.ClientFactory;
+import io.flomd.cli.service.ServiceHttp;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.ExitStatus;
+import io.flomd.cli.terminal.Output;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;

@@ -1,5 +1,15 @@
 package io.flomd.cli;
 
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.LeaseOptions;
+import io.flomd.cli.options.NamedLocks;
+import io.flomd.cli.options.Options;
+import io.flomd.cli.options.SettingsReader;
+import io.flomd.cli.service.ServerSearch;
+import io.flomd.cli.service.ServiceHttp;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.ExitCase;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;

@@ -1,6 +1,19 @@
 package io.flomd.cli;
 
-import io.flomd.cli.CommandSettings.KeepIf;
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.CommandSettings.KeepIf;
+import io.flomd.cli.process.ChildCommand;
+import io.flomd.cli.process.ExecFailure;
+import io.flomd.cli.process.KillWatcher;
+import io.flomd.cli.process.Launcher;
+import io.flomd.cli.process.ProcessTree;
+import io.flomd.cli.process.SignalForwarding;
+import io.flomd.cli.process.StartedCommand;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.ExitCase;
+import io.flomd.cli.terminal.ExitStatus;
+import io.flomd.cli.terminal.Output;
+import io.flomd.cli.terminal.UrgentThread;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockLoss;

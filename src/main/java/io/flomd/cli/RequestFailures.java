@@ -1,5 +1,10 @@
 package io.flomd.cli;
 
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.Options;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.ExitCase;
+import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.client.FlomException;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockNotAcquiredException.Reason;

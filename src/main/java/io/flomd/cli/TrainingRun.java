@@ -1,5 +1,9 @@
 package io.flomd.cli;
 
+import io.flomd.cli.process.Launcher;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.ExitStatus;
+import io.flomd.cli.terminal.Output;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -1,5 +1,10 @@
 package io.flomd.cli;
 
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.NamedLocks;
+import io.flomd.cli.service.ServerContact;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.Output;
 import io.flomd.client.HeldLock;
 import io.flomd.resource.ResourceType;
 import org.jspecify.annotations.Nullable;

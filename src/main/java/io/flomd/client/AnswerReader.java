@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.client.LockLoss.Kind;
+import io.flomd.client.transport.Transport;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;

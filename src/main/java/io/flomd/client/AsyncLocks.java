@@ -1,6 +1,8 @@
 package io.flomd.client;
 
 import io.flomd.client.LockAcquirer.Grant;
+import io.flomd.client.transport.AsyncThreads;
+import io.flomd.client.transport.DaemonThread;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;

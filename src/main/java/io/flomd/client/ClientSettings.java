@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.Times;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.TcpTransport;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TextFileDecoder;
 import io.flomd.wire.ReturnCode;

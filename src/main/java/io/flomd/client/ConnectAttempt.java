@@ -1,6 +1,10 @@
 package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.flomd.client.transport.Abandonable;
+import io.flomd.client.transport.DaemonThread;
+import io.flomd.client.transport.Times;
+import io.flomd.client.transport.Transport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashSet;

@@ -1,5 +1,9 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.TcpTransport;
+import io.flomd.client.transport.Times;
+import io.flomd.client.transport.Transport;
+import io.flomd.client.transport.UnixTransport;
 import io.flomd.wire.ReturnCode;
 import io.flomd.wire.TableIdentity;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.TcpTransport;
+import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
 import io.flomd.wire.ReturnCode;

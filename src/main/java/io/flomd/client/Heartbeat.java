@@ -1,6 +1,8 @@
 package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.flomd.client.transport.DaemonThread;
+import io.flomd.client.transport.Times;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

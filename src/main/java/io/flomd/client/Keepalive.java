@@ -3,17 +3,13 @@ package io.flomd.client;
 /**
  * The TCP keepalive parameters, which detect a server that has become unreachable without closing the connection.
  *
- * <p>Values above the limits of Linux, {@value #MAX_SECONDS} seconds and {@value #MAX_PROBES} probes, are reduced to
- * those limits.
+ * <p>Values above the limits of Linux, 32,767 seconds and 127 probes, are reduced to those limits.
  *
  * @param timeSeconds the idle time before the first probe
  * @param intervalSeconds the time between probes
  * @param probes the number of unanswered probes after which the connection counts as broken
  */
 public record Keepalive(int timeSeconds, int intervalSeconds, int probes) {
-    static final int MAX_SECONDS = 32_767;
-
-    static final int MAX_PROBES = 127;
 
     /** FLoM's defaults, which detect an unreachable server after 120 seconds. */
     public static final Keepalive DEFAULT = new Keepalive(60, 10, 6);

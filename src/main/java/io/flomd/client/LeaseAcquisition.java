@@ -2,6 +2,8 @@ package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.LockAcquirer.Grant;
+import io.flomd.client.transport.AsyncThreads;
+import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.ReturnCode;

@@ -5,6 +5,8 @@ import io.flomd.client.LeaseLockMachine.Effect;
 import io.flomd.client.LeaseLockMachine.Message;
 import io.flomd.client.LeaseLockMachine.State;
 import io.flomd.client.LeaseLockMachine.Verb;
+import io.flomd.client.transport.AsyncThreads;
+import io.flomd.client.transport.Times;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.wire.FlomMessage;

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.Times;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.wire.FlomMessage.LockAnswer;

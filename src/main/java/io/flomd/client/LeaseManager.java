@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.flomd.client.transport.Times;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

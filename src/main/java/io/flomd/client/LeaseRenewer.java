@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.DaemonThread;
+import io.flomd.client.transport.Times;
 import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;

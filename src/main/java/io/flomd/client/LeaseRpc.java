@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.Times;
 import io.flomd.text.EscapedText;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.DaemonThread;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -2,6 +2,7 @@ package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.Refusals.Scope;
+import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage;
 import java.time.Duration;
 import java.util.LinkedHashSet;

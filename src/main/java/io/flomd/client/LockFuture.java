@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.flomd.client.transport.AsyncThreads;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

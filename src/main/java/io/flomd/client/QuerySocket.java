@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.TcpTransport;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.Times;
 import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;
@@ -71,7 +72,7 @@ final class RequestFailover {
         this.askedNanos = request.mayWait() ? null : (Long) call.startNanos();
     }
 
-    /** Returns the servers to skip, named as by {@link Transport#server}. */
+    /** Returns the servers to skip, named as by {@link io.flomd.client.transport.Transport#server}. */
     Set<String> skipped() {
         return skipped;
     }

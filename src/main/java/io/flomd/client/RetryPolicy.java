@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.Times;
 import io.flomd.wire.ReturnCode;
 import java.net.UnknownHostException;
 import java.time.Duration;

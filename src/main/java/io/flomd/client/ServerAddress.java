@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.TcpTransport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.Times;
+
 /**
  * The rule by which a holder stops before a server can release its locks for silence (ADR-24). It is the same for a
  * connection and for a lease, whose time to live is its session timeout.

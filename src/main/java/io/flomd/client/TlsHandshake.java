@@ -1,5 +1,9 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.ServerTrust;
+import io.flomd.client.transport.TcpTransport;
+import io.flomd.client.transport.Times;
+import io.flomd.client.transport.Watchdog;
 import io.flomd.tls.PeerNames;
 import io.flomd.tls.TlsFileException;
 import io.flomd.tls.TlsIdentity;

@@ -1,8 +1,8 @@
 package io.flomd.cluster;
 
 import io.flomd.cluster.EntryCodec.TermStart;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockLimits;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
 import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 

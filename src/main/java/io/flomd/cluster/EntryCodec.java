@@ -1,9 +1,9 @@
 package io.flomd.cluster;
 
 import io.flomd.table.CommandCodec;
-import io.flomd.table.LockCommand;
 import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
+import io.flomd.table.model.LockCommand;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,7 @@ import io.flomd.engine.EngineTimer;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.LockCommand;
+import io.flomd.table.model.LockCommand;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 

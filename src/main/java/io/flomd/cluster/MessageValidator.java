@@ -1,8 +1,8 @@
 package io.flomd.cluster;
 
 import io.flomd.table.CommandCodec;
-import io.flomd.table.LockCommand;
 import io.flomd.table.SnapshotReader;
+import io.flomd.table.model.LockCommand;
 
 /**
  * Validates a node's message before the leader writes it to the log, because an unreadable entry would stop every node.

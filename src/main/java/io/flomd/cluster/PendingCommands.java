@@ -1,8 +1,8 @@
 package io.flomd.cluster;
 
 import io.flomd.table.CommandCodec;
-import io.flomd.table.LockCommand;
 import io.flomd.table.SnapshotWriter;
+import io.flomd.table.model.LockCommand;
 import java.util.ArrayDeque;
 import java.util.Deque;
 

@@ -3,7 +3,7 @@ package io.flomd.cluster;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableCounts;
+import io.flomd.table.model.TableCounts;
 import java.util.HashMap;
 import java.util.Map;
 

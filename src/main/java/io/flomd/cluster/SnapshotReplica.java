@@ -1,8 +1,8 @@
 package io.flomd.cluster;
 
 import io.flomd.engine.FatalErrorHandler;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,7 +1,7 @@
 package io.flomd.config;
 
 import io.flomd.raft.NodeAddress;
-import io.flomd.raft.SharedSecret;
+import io.flomd.raft.tls.SharedSecret;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -2,9 +2,9 @@ package io.flomd.config;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockLimits;
 import io.flomd.table.MemoryEstimate;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.util.Comparator;

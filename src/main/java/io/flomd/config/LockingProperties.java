@@ -1,7 +1,7 @@
 package io.flomd.config;
 
 import io.flomd.engine.DeadlockDetector;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.TableLimit;
 import java.time.ZoneId;
 import java.util.Locale;
 import org.hibernate.validator.constraints.Range;

@@ -14,7 +14,7 @@ import io.flomd.observability.LockTraces;
 import io.flomd.observability.Meters;
 import io.flomd.observability.ServiceStatus;
 import io.flomd.server.FlomServer;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.TableLimit;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.observation.ObservationRegistry;

@@ -2,12 +2,12 @@ package io.flomd.engine;
 
 import io.flomd.engine.DeadlockDetector.Action;
 import io.flomd.engine.DeadlockDetector.WaitEvent;
-import io.flomd.table.Deadlock;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockView;
-import io.flomd.table.ViewQuery;
-import io.flomd.table.WaitStatus;
-import io.flomd.table.WaitStatus.Risk;
+import io.flomd.table.model.Deadlock;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.ViewQuery;
+import io.flomd.table.model.WaitStatus;
+import io.flomd.table.model.WaitStatus.Risk;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.Deadlock;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.Refusal;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.Deadlock;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

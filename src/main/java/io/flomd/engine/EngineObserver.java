@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
 import java.util.List;
 
 /** Receives every command with its effects, in order, for meters and logs. Must not block. */
@@ -12,7 +12,7 @@ public interface EngineObserver {
     /**
      * Called when this process begins to serve the sessions of a cluster node.
      *
-     * @param node as in {@link io.flomd.table.SessionId}
+     * @param node as in {@link io.flomd.table.model.SessionId}
      */
     default void onNode(int node) {}
 

@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

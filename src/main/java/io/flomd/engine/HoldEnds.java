@@ -1,8 +1,8 @@
 package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockEffect;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

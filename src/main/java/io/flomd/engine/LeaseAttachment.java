@@ -1,8 +1,8 @@
 package io.flomd.engine;
 
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LockEffect;
 import io.flomd.table.LockTable;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockEffect;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LeaseCommand;
+import io.flomd.table.model.LeaseCommand;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.flomd.engine;
 
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
 import io.flomd.table.LockTable;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -1,19 +1,19 @@
 package io.flomd.engine;
 
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LockTimes;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.SessionInfo;
 import java.time.Duration;
 
 /**
  * Gives one client access to a lease. A lease may have several handles, which may be on different nodes.
  *
  * <p>Calls do not block. Each call except {@link #close} is answered by one
- * {@link io.flomd.table.LockEffect.LeaseReply} to this handle, on any thread and perhaps before the call returns. Other
- * effects go to every handle of the lease. Thread-safe.
+ * {@link io.flomd.table.model.LockEffect.LeaseReply} to this handle, on any thread and perhaps before the call returns.
+ * Other effects go to every handle of the lease. Thread-safe.
  */
 public interface LeaseHandle extends AutoCloseable {
-    /** Opens the lease unless it exists; see {@link io.flomd.table.LeaseCommand.Open}. */
+    /** Opens the lease unless it exists; see {@link io.flomd.table.model.LeaseCommand.Open}. */
     void open(SessionInfo info, Duration ttl);
 
     /**
@@ -24,18 +24,18 @@ public interface LeaseHandle extends AutoCloseable {
 
     void renew();
 
-    /** Requests a lock, or the status of an earlier request; see {@link io.flomd.table.LeaseCommand.Acquire}. */
+    /** Requests a lock, or the status of an earlier request; see {@link io.flomd.table.model.LeaseCommand.Acquire}. */
     void acquire(long number, AcquireRequest request, LockTimes times);
 
-    /** Releases a lock or withdraws its request; see {@link io.flomd.table.LeaseCommand.Release}. */
+    /** Releases a lock or withdraws its request; see {@link io.flomd.table.model.LeaseCommand.Release}. */
     void release(long number, boolean rollback);
 
     void end();
 
-    /** See {@link io.flomd.table.LeaseCommand.Attach}. */
+    /** See {@link io.flomd.table.model.LeaseCommand.Attach}. */
     void attach(long attachment);
 
-    /** See {@link io.flomd.table.LeaseCommand.Abandon}. */
+    /** See {@link io.flomd.table.model.LeaseCommand.Abandon}. */
     void abandon(long attachment, Duration delay);
 
     Validity validity();

@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
-import io.flomd.table.LeaseKey;
-import io.flomd.table.Parent;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.Parent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,8 +1,8 @@
 package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.SessionId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,8 +51,8 @@ public interface LockSession {
     void drain();
 
     /**
-     * Ends the session and releases all its locks. {@link io.flomd.table.LockEffect.SessionEnded} follows as its last
-     * effect.
+     * Ends the session and releases all its locks. {@link io.flomd.table.model.LockEffect.SessionEnded} follows as its
+     * last effect.
      */
     void close();
 }

@@ -2,10 +2,10 @@ package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.LockPage;
-import io.flomd.table.LockView;
-import io.flomd.table.ViewCursor;
-import io.flomd.table.ViewQuery;
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.ViewCursor;
+import io.flomd.table.model.ViewQuery;
 import io.flomd.text.BoundedText;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

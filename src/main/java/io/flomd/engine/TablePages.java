@@ -1,7 +1,7 @@
 package io.flomd.engine;
 
-import io.flomd.table.LockPage;
-import io.flomd.table.ViewQuery;
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.ViewQuery;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.flomd.journal;
 
 import io.flomd.engine.EngineObserver;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,8 +1,8 @@
 package io.flomd.journal;
 
 import io.flomd.engine.HoldEnd;
-import io.flomd.table.LockEffect;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionInfo;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.flomd.journal;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.RequestPart;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.RequestPart;
+import io.flomd.table.model.SessionId;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

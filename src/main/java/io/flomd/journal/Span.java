@@ -2,10 +2,10 @@ package io.flomd.journal;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.Refusal;
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package io.flomd.journal;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.TableCounts;
+import io.flomd.table.model.TableCounts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

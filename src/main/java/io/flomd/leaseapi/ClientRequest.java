@@ -2,11 +2,11 @@ package io.flomd.leaseapi;
 
 import io.flomd.engine.LockEngine;
 import io.flomd.observability.MeterNames;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockEffect.LeaseReply;
-import io.flomd.table.LockTimes;
-import io.flomd.table.LockView;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect.LeaseReply;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.LockView;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ObjLongConsumer;

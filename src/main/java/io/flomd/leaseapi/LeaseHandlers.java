@@ -3,7 +3,7 @@ package io.flomd.leaseapi;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockEngine;
-import io.flomd.table.LeaseView;
+import io.flomd.table.model.LeaseView;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
 import io.flomd.web.ApiRoute;

@@ -2,11 +2,11 @@ package io.flomd.leaseapi;
 
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockEngine;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockEffect.LeaseReply;
-import io.flomd.table.LockEffect.SessionEffect;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockEffect.LeaseReply;
+import io.flomd.table.model.LockEffect.SessionEffect;
 import io.flomd.web.ApiProblem;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;

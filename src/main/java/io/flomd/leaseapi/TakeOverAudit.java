@@ -1,8 +1,8 @@
 package io.flomd.leaseapi;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import io.flomd.web.credential.Caller;
 import java.util.List;
 import reactor.core.publisher.Mono;

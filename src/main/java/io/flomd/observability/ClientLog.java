@@ -1,7 +1,7 @@
 package io.flomd.observability;
 
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
 

@@ -1,7 +1,7 @@
 package io.flomd.observability;
 
 import io.flomd.engine.DeadlockDetector;
-import io.flomd.table.Deadlock;
+import io.flomd.table.model.Deadlock;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,7 +3,7 @@ package io.flomd.observability;
 import io.flomd.engine.EngineClock;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.TableCounts;
+import io.flomd.table.model.TableCounts;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.flomd.observability;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;

@@ -1,9 +1,9 @@
 package io.flomd.observability;
 
 import io.flomd.engine.LockSession;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /** Receives the requests of this node's clients for tracing. Called on event loops; must not block. */

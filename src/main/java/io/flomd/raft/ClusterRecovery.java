@@ -1,6 +1,9 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.MemberIds;
+import io.flomd.raft.storage.DurableFiles;
+import io.flomd.raft.storage.LogFolder;
+import io.flomd.raft.storage.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

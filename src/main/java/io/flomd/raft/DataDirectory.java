@@ -1,6 +1,10 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.MemberIds;
+import io.flomd.raft.storage.DamagedFileException;
+import io.flomd.raft.storage.DurableFiles;
+import io.flomd.raft.storage.LogFolder;
+import io.flomd.raft.storage.StartRefusedException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

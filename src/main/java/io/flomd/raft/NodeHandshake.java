@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.raft.storage.PropertiesFile;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

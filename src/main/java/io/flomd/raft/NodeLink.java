@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.raft.tls.NodeIdentity;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.flomd.raft;
 
 import io.flomd.cluster.MemberIds;
+import io.flomd.raft.storage.PropertiesFile;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;

@@ -7,6 +7,9 @@ import io.flomd.cluster.RefusedChangeException;
 import io.flomd.cluster.ReplicatedLog;
 import io.flomd.cluster.ReplicatedStateMachine;
 import io.flomd.engine.FatalErrorHandler;
+import io.flomd.raft.storage.SnapshotManager;
+import io.flomd.raft.storage.StartRefusedException;
+import io.flomd.raft.tls.NodeIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -109,7 +112,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
      *     clients, and returns whether all current clients have finished. It must not block and may be called
      *     repeatedly
      * @throws StartRefusedException if the directory belongs to another node or cannot be used
-     * @throws DamagedFileException if the log is damaged
+     * @throws io.flomd.raft.storage.DamagedFileException if the log is damaged
      */
     public RatisLog(
             NodeSettings settings,

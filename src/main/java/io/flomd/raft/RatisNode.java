@@ -1,6 +1,8 @@
 package io.flomd.raft;
 
 import io.flomd.engine.FatalErrorHandler;
+import io.flomd.raft.storage.StartRefusedException;
+import io.flomd.raft.tls.NodeIdentity;
 import io.flomd.raft.workaround.AddressChanges;
 import io.flomd.raft.workaround.Followers;
 import io.flomd.raft.workaround.GuardedRpc;

@@ -122,7 +122,8 @@ final class RatisSettings {
     }
 
     /**
-     * Makes Ratis request a snapshot after every entry, so that {@link SnapshotManager} can decide when to write one.
+     * Makes Ratis request a snapshot after every entry, so that {@link io.flomd.raft.storage.SnapshotManager} can
+     * decide when to write one.
      */
     private static void snapshots(RaftProperties settings) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(settings, true);

@@ -2,6 +2,7 @@ package io.flomd.raft;
 
 import io.flomd.cluster.ReplicatedStateMachine;
 import io.flomd.engine.FatalErrorHandler;
+import io.flomd.raft.storage.SnapshotManager;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;

@@ -3,10 +3,10 @@ package io.flomd.raft;
 import java.nio.charset.StandardCharsets;
 
 /** Converts text to and from UTF-8. */
-final class Utf8 {
+public final class Utf8 {
     private Utf8() {}
 
-    static byte[] encode(String text) {
+    public static byte[] encode(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 

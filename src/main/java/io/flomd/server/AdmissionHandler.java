@@ -3,7 +3,7 @@ package io.flomd.server;
 import io.flomd.engine.LockSession;
 import io.flomd.observability.ClientLog;
 import io.flomd.server.ServerListener.Rejection;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.tls.PeerNames;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -6,7 +6,7 @@ import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockSession;
 import io.flomd.observability.RequestTraces;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.flomd.server;
 
 import io.flomd.access.AccessSubject;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.tls.PeerNames;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -9,7 +9,7 @@ import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LockEngine;
 import io.flomd.observability.ClientLog;
 import io.flomd.observability.RequestTraces;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.wire.FlomMessage;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;

@@ -1,7 +1,7 @@
 package io.flomd.server;
 
 import io.flomd.engine.EffectSink;
-import io.flomd.table.LockEffect.SessionEffect;
+import io.flomd.table.model.LockEffect.SessionEffect;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;

@@ -1,8 +1,8 @@
 package io.flomd.server;
 
 import io.flomd.engine.LeaseSecret;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseRequestAttributes;
 import io.flomd.wire.MalformedMessageException;

@@ -1,6 +1,6 @@
 package io.flomd.server;
 
-import io.flomd.table.SessionId;
+import io.flomd.table.model.SessionId;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

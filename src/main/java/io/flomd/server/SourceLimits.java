@@ -1,7 +1,7 @@
 package io.flomd.server;
 
 import io.flomd.server.ServerListener.Rejection;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;

@@ -3,6 +3,15 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Compound;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,8 @@
 package io.flomd.table;
 
 import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.TableLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -5,6 +5,11 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.collection.AppendList;
 import io.flomd.table.collection.DoublyLinkedList;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.LeasedLock;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import org.jspecify.annotations.Nullable;
 
 /**

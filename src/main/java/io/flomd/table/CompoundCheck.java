@@ -2,6 +2,10 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.CompoundRequest.Part;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.TableLimit;
 import io.flomd.text.BoundedText;
 import java.util.List;
 import java.util.Objects;

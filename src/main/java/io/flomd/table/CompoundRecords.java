@@ -4,6 +4,10 @@ import io.flomd.table.CompoundRequest.Part;
 import io.flomd.table.CompoundRequest.State;
 import io.flomd.table.Families.Family;
 import io.flomd.table.Families.KeptChild;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Compound;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.RequestPart;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,14 +1,21 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LeasedLock;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.RequestPart;
+import io.flomd.table.model.SessionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a {@linkplain Compound compound} request. The request acquires its parts one at a time, so at most one
- * part is waiting. The claims of all parts carry the number of the request.
+ * The state of a {@linkplain io.flomd.table.model.Compound compound} request. The request acquires its parts one at a
+ * time, so at most one part is waiting. The claims of all parts carry the number of the request.
  *
  * <p>Until all parts are granted, the granted ones are <i>provisional</i>: the client has not been told about them. The
  * request can therefore <i>step back</i>, which means that it releases them and starts again.

@@ -3,6 +3,7 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Session.CreationWait;
 import io.flomd.table.collection.AppendList;
+import io.flomd.table.model.LockEffect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -2,6 +2,9 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.ShrinkingMap;
+import io.flomd.table.model.Deadlock;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.WaitStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Limits.</b> The search ignores requests that are newer than its starting point, so each cycle is found once,
  * from its newest request. It stops after {@link LockTable#MAX_DEADLOCK_STEPS} steps. The search does not change the
- * table, but every replica runs it for {@link LockCommand.EndDeadlock}. The order of traversal and the counting of
- * steps therefore must not change without a new table level.
+ * table, but every replica runs it for {@link io.flomd.table.model.LockCommand.EndDeadlock}. The order of traversal and
+ * the counting of steps therefore must not change without a new table level.
  */
 final class DeadlockSearch {
     private enum Edges {

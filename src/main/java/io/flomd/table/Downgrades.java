@@ -3,6 +3,11 @@ package io.flomd.table;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.CompoundRequest.Part;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeasedLock;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.RequestPart;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 record Downgrades(LockTable table) {
 
     /**
-     * Answers the request of a connection that {@linkplain Compound#downgrades downgrades} its locks.
+     * Answers the request of a connection that {@linkplain io.flomd.table.model.Compound#downgrades downgrades} its
+     * locks.
      *
      * @return the reason for the refusal, or null if the request was not refused
      */

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.table.model.LeaseKey;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.table.model.LeaseStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

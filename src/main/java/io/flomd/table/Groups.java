@@ -1,6 +1,8 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,6 +1,10 @@
 package io.flomd.table;
 
 import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockTimes;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;

@@ -1,5 +1,14 @@
 package io.flomd.table;
 
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LeaseView;
+import io.flomd.table.model.LeasedLock;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,17 @@
 package io.flomd.table;
 
 import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionEnd;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.TableLimit;
 import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * request returns its outcome from {@link EndedRequests}. If a release arrives before its request, the release is
  * recorded, so that the request acquires nothing. {@link EndedLeases} keeps a closed lease from being opened again.
  *
- * <p><b>Time.</b> All lease deadlines use monotonic time, which only a {@link LockCommand.Tick} advances. They take
- * effect only in ticks that have {@code endsLeases} set. A new leader leaves that flag off at first, so that clients
- * have time to reconnect and renew. From table level 5 on, keep times do not wait for that flag.
+ * <p><b>Time.</b> All lease deadlines use monotonic time, which only a {@link io.flomd.table.model.LockCommand.Tick}
+ * advances. They take effect only in ticks that have {@code endsLeases} set. A new leader leaves that flag off at
+ * first, so that clients have time to reconnect and renew. From table level 5 on, keep times do not wait for that flag.
  *
  * <p><b>Kept locks.</b> A lock that is released before its keep time has passed stays locked. It moves to an internal
  * session with a lease that has no key and expires at the end of that time, so resources need no special case for it.
@@ -343,7 +354,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return mayEndLeases || table.state.level >= LockTable.LEVEL_5 ? deadlines.firstDue(now(), !mayEndLeases) : null;
     }
 
-    /** Implements {@link LockCommand.CountOutage}. */
+    /** Implements {@link io.flomd.table.model.LockCommand.CountOutage}. */
     void countOutage(long micros) {
         deadlines.shortenKeepTimes(micros, now());
         for (Lease lease : byId.values()) {
@@ -405,7 +416,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
     }
 
-    /** Implements {@link LockCommand.Recover}. */
+    /** Implements {@link io.flomd.table.model.LockCommand.Recover}. */
     void revokeAll() {
         for (Lease lease : List.copyOf(byId.values())) {
             for (Lease.Request request : lease.requests.values()) {

@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
+import io.flomd.table.model.TableCounts;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;

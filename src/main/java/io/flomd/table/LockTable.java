@@ -3,6 +3,18 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.collection.Items;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseView;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.Obstacle;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.TableCounts;
+import io.flomd.table.model.ViewQuery;
+import io.flomd.table.model.WaitStatus;
 import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -91,7 +103,10 @@ public final class LockTable {
      */
     public static final int LEVEL_3 = 3;
 
-    /** First level with {@linkplain Compound compound} requests, downgrades and inherited priorities. */
+    /**
+     * First level with {@linkplain io.flomd.table.model.Compound compound} requests, downgrades and inherited
+     * priorities.
+     */
     public static final int LEVEL_4 = 4;
 
     /**
@@ -429,7 +444,10 @@ public final class LockTable {
         return leases.views.endReason(key, request);
     }
 
-    /** Extracts the name of the replacing client from the reason text of a {@link Refusal#REPLACED} refusal. */
+    /**
+     * Extracts the name of the replacing client from the reason text of a {@link io.flomd.table.model.Refusal#REPLACED}
+     * refusal.
+     */
     public static String successorIn(String reason) {
         return reason.substring(Groups.REPLACED_BY.length());
     }

@@ -1,5 +1,7 @@
 package io.flomd.table;
 
+import io.flomd.table.model.TableLimit;
+
 /**
  * Tracks the estimated heap size of a table and enforces {@link TableLimit#TABLE_BYTES}. The sizes come from
  * {@link MemoryEstimate}, so every replica reaches the limit at the same command.

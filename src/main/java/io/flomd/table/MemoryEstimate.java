@@ -3,6 +3,10 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.resource.TaskName;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Compound;
+import io.flomd.table.model.RequestPart;
 import org.jspecify.annotations.Nullable;
 
 /**

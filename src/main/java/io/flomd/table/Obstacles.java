@@ -1,6 +1,10 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Obstacle;
+import io.flomd.table.model.RequestPart;
+import io.flomd.table.model.SessionId;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,15 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Session.CreationWait;
-import io.flomd.table.ViewCursor.Kind;
-import io.flomd.table.ViewQuery.Part;
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.RequestView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.ViewCursor;
+import io.flomd.table.model.ViewCursor.Kind;
+import io.flomd.table.model.ViewQuery;
+import io.flomd.table.model.ViewQuery.Part;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

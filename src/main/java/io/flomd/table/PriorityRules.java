@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.resource.TaskName;
+import io.flomd.table.model.AcquireOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

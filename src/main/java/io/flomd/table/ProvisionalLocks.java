@@ -4,6 +4,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.table.CompoundRequest.Part;
 import io.flomd.table.CompoundRequest.State;
 import io.flomd.table.collection.Items;
+import io.flomd.table.model.AcquireOptions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

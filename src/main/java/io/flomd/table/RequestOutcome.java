@@ -1,5 +1,7 @@
 package io.flomd.table;
 
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.Refusal;
 import java.util.EnumMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,8 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.RequestView.Part;
+import io.flomd.table.model.RequestView;
+import io.flomd.table.model.RequestView.Part;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

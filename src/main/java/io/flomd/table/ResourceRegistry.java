@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.SessionInfo;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -19,7 +20,7 @@ final class ResourceRegistry {
 
     /**
      * Number of resources by the source address that created them. It counts only the resources that were created while
-     * {@link TableLimit#RESOURCES_PER_SOURCE} was enabled.
+     * {@link io.flomd.table.model.TableLimit#RESOURCES_PER_SOURCE} was enabled.
      */
     private final SourceCounts bySource = new SourceCounts();
 

@@ -2,6 +2,10 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionEnd;
 import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -177,7 +181,7 @@ final class SessionCleanup {
         }
     }
 
-    /** Implements {@link LockCommand.LoseSessions}. */
+    /** Implements {@link io.flomd.table.model.LockCommand.LoseSessions}. */
     void lose(List<Session> sessions) {
         // Withdraw all requests before any queue is served. Otherwise, withdrawing one could grant the next, and a
         // client that is gone would hold that lock for the whole grace period.

@@ -1,5 +1,7 @@
 package io.flomd.table;
 
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.AppendList;
+import io.flomd.table.model.Refusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

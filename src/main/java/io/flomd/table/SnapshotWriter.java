@@ -1,6 +1,16 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Compound;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.Parent;
+import io.flomd.table.model.RequestPart;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

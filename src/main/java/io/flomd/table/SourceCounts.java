@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.table.model.SessionInfo;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -2,6 +2,10 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.TableLimit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,6 +2,9 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.SessionId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;

@@ -1,5 +1,7 @@
 package io.flomd.table;
 
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -11,12 +13,14 @@ final class TableState {
 
     LockLimits limits;
     TableZone zone;
-    /** Version of the last applied {@link LockCommand.Configure}, or 0 for the initial settings. */
+    /**
+     * Version of the last applied {@link io.flomd.table.model.LockCommand.Configure}, or 0 for the initial settings.
+     */
     long settingsVersion;
     /** Latest time of any command. */
     long nowMicros;
 
-    /** Latest monotonic time of any {@link LockCommand.Tick}, for leases. */
+    /** Latest monotonic time of any {@link io.flomd.table.model.LockCommand.Tick}, for leases. */
     long monotonicMicros;
 
     long nextToken;

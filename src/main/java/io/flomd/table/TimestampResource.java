@@ -2,6 +2,8 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.SortedLongSet;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.table.timestamp.TimestampFormat;
 import java.util.ArrayList;

@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants upgrade requests. An upgrade names locks that its task already holds ({@link Compound#beside}), and these
- * locks do not block the upgrade. The upgrade waits in the ordinary queue, which does not know about this special rule.
- * This class therefore tracks the waiting upgrades, and they are checked in addition to the queue whenever waiters are
- * granted.
+ * Grants upgrade requests. An upgrade names locks that its task already holds
+ * ({@link io.flomd.table.model.Compound#beside}), and these locks do not block the upgrade. The upgrade waits in the
+ * ordinary queue, which does not know about this special rule. This class therefore tracks the waiting upgrades, and
+ * they are checked in addition to the queue whenever waiters are granted.
  */
 final class Upgrades {
     /** Maximum number of earlier waiters that are checked for a barrier. */
@@ -27,7 +27,7 @@ final class Upgrades {
 
     /**
      * Returns the locks on the claim's resource that its task holds and that the request lists in
-     * {@link Compound#beside}.
+     * {@link io.flomd.table.model.Compound#beside}.
      */
     static List<Claim> ownLocks(Claim claim) {
         CompoundRequest compound = claim.compound();

@@ -5,9 +5,9 @@
  * <p>No code in this package reads a clock, draws a random number, starts a thread or performs I/O, because every
  * replica must compute the same result from the same commands. Iteration order must be defined for the same reason.
  *
- * <p>Start with {@link io.flomd.table.LockTable}, {@link io.flomd.table.LockCommand} and
- * {@link io.flomd.table.LockEffect}. Then follow a request through {@code CommandApplier} and {@code AcquireHandler} to
- * {@code Resource}. The remaining classes fall into these groups:
+ * <p>Start with {@link io.flomd.table.LockTable}, {@link io.flomd.table.model.LockCommand} and
+ * {@link io.flomd.table.model.LockEffect}. Then follow a request through {@code CommandApplier} and
+ * {@code AcquireHandler} to {@code Resource}. The remaining classes fall into these groups:
  *
  * <ul>
  *   <li><b>Resources:</b> the subclasses of {@code Resource}, with {@code WaitQueue} and {@code PathNode}.

@@ -2,7 +2,7 @@ package io.flomd.web;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.AcquireOptions;
+import io.flomd.table.model.AcquireOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.AcquireRequest;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;

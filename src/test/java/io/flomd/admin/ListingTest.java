@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockSession;
-import io.flomd.table.ViewQuery;
+import io.flomd.table.model.ViewQuery;
 import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +82,7 @@ class ListingTest {
     void listsResourcesSeparatelyWhenNamesDifferOnlyInInvalidUtf8Bytes() {
         LockSession session = locks.session();
         for (byte last : new byte[] {(byte) 0xfe, (byte) 0xff}) {
-            session.acquire(new io.flomd.table.AcquireRequest(
+            session.acquire(new io.flomd.table.model.AcquireRequest(
                     io.flomd.resource.ResourceName.ofBytes(new byte[] {'/', last}),
                     io.flomd.resource.LockMode.EX,
                     0,

@@ -170,6 +170,14 @@ public final class ArchitectureRules {
         rules.put(
                 "packages are free of cycles",
                 slices().matching(base + ".(*)..").should().beFreeOfCycles());
+        rules.put(
+                "subpackages are free of cycles",
+                slices().matching(base + ".(**)")
+                        .that(DescribedPredicate.describe(
+                                "are in cli, raft or table",
+                                slice -> slice.getNamePart(1).matches("(cli|raft|table)\\b.*")))
+                        .should()
+                        .beFreeOfCycles());
         rules.put("the client does not wait inside a monitor", new MonitorRule(inside("client")).rule());
         rules.putAll(new DeterminismRules(base).all());
         return rules;

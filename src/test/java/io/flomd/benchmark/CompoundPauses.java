@@ -1,13 +1,13 @@
 package io.flomd.benchmark;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LockCommand;
 import io.flomd.table.LockTable;
-import io.flomd.table.LockTimes;
-import io.flomd.table.SessionInfo;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Wish;

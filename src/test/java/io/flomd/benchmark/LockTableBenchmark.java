@@ -2,12 +2,12 @@ package io.flomd.benchmark;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.SessionId;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;

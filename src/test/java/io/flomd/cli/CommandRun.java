@@ -1,5 +1,7 @@
 package io.flomd.cli;
 
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.Output;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -46,12 +48,12 @@ public record CommandRun(int exitStatus, String out, String err) {
     }
 
     /** Returns a copy without the explanatory "flom:" lines, which the original FLoM command does not print. */
-    CommandRun asTheOriginal() {
+    public CommandRun asTheOriginal() {
         return new CommandRun(exitStatus, out, err.replaceAll("(?m)^flom: .*\n", ""));
     }
 
     /** Runs flom against the server on this loopback port, without ever starting a server. */
-    static CommandRun at(int port, String... args) {
+    public static CommandRun at(int port, String... args) {
         return at(port, new ByteArrayOutputStream(), args);
     }
 

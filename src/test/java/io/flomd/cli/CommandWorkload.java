@@ -3,6 +3,7 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.network.RunningProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,9 @@ import static io.flomd.testing.ScriptedServer.later;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.process.ProcessTree;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.Output;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;

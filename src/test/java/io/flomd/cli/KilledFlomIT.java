@@ -3,6 +3,9 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.process.LostCommand;
+import io.flomd.cli.process.ProcessTree;
+import io.flomd.cli.terminal.Termination;
 import io.flomd.server.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +72,7 @@ class KilledFlomIT {
         return ProcessHandle.of(pid).map(ProcessTree::isRunning).orElse(false);
     }
 
-    /** Returns the {@link KillWatcher} processes of this flom. */
+    /** Returns the {@link io.flomd.cli.process.KillWatcher} processes of this flom. */
     private static List<ProcessHandle> watchers(Process flom) {
         return flom.descendants()
                 .filter(process -> process.info().arguments().stream()

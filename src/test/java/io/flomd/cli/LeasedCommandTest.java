@@ -3,14 +3,15 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.process.ProcessTree;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.MostlyWaits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

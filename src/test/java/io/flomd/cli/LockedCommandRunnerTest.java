@@ -4,9 +4,12 @@ import static io.flomd.testing.ScriptedServer.first;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.process.ProcessTree;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.Output;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ScriptedServer.Close;

@@ -2,6 +2,8 @@ package io.flomd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.SetHint;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.UserInputName;
 import java.io.IOException;

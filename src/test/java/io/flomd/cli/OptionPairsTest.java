@@ -1,11 +1,14 @@
 package io.flomd.cli;
 
-import static io.flomd.cli.Options.*;
+import static io.flomd.cli.options.Options.*;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cli.OptionProbes.Probe;
 import io.flomd.cli.OptionProbes.Scene;
 import io.flomd.cli.OptionProbes.Seen;
+import io.flomd.cli.options.Action;
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.Option;
 import io.flomd.testing.GoldenFiles;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;

@@ -1,7 +1,17 @@
 package io.flomd.cli;
 
-import static io.flomd.cli.Options.*;
+import static io.flomd.cli.options.Options.*;
 
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.Option;
+import io.flomd.cli.options.Options;
+import io.flomd.cli.service.ClientFactory;
+import io.flomd.cli.service.ServerSearch;
+import io.flomd.cli.service.ServerStarter;
+import io.flomd.cli.service.ServiceHttp;
+import io.flomd.cli.service.ServiceUrl;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.ServerAddress;
 import io.flomd.tls.TlsFiles;

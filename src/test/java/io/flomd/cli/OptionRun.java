@@ -1,5 +1,13 @@
 package io.flomd.cli;
 
+import io.flomd.cli.options.CommandLine;
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.OptionRules;
+import io.flomd.cli.options.SettingsReader;
+import io.flomd.cli.process.Launcher;
+import io.flomd.cli.terminal.CommandContext;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.Output;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,7 +23,7 @@ import java.util.Map;
  * @param err standard error, including the trace of all messages
  * @param script the lines that flom sent to the script
  */
-record OptionRun(int exitStatus, String out, String err, String script) {
+public record OptionRun(int exitStatus, String out, String err, String script) {
     static OptionRun of(Path home, Map<String, String> environment, List<String> args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -31,7 +39,7 @@ record OptionRun(int exitStatus, String out, String err, String script) {
      * Returns the settings that flom derives from these arguments, without running flom. Returns null if flom refuses
      * the arguments.
      */
-    static CommandSettings settings(Path home, Map<String, String> environment, List<String> args) {
+    public static CommandSettings settings(Path home, Map<String, String> environment, List<String> args) {
         CommandContext context = context(home, environment);
         try {
             CommandLine line = CommandLine.parse(args.toArray(String[]::new));

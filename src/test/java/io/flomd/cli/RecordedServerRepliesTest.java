@@ -39,7 +39,7 @@ class RecordedServerRepliesTest {
 
     /**
      * In this case the original command fails, whereas flom retries. The case is skipped here and covered by
-     * {@link ServerSearchTest}.
+     * {@code ServerSearchTest}.
      */
     private static final String SERVER_CLOSES_WHILE_THE_COMMAND_WAITS = "16/1 then close";
 

@@ -5,6 +5,7 @@ import static io.flomd.testing.ScriptedServer.later;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.access.AccessRules;
+import io.flomd.cli.process.ExecFailure;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
 import io.flomd.client.ServerAddress;

@@ -3,6 +3,7 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.process.ProcessTree;
 import io.flomd.network.PackagedService;
 import io.flomd.testing.FreePorts;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.server.ServerSettings;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
+import io.flomd.table.model.LockLimits;
 import io.flomd.testing.TcpRelay;
 import java.nio.file.Files;
 import java.nio.file.Path;

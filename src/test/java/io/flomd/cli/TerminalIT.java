@@ -3,6 +3,7 @@ package io.flomd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.process.ProcessTree;
 import io.flomd.server.TestServer;
 import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;

@@ -1,9 +1,9 @@
 package io.flomd.client;
 
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
-import io.flomd.table.LockView;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.TableLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -182,7 +182,7 @@ class ClientInterruptsTest {
 
     private long opened() {
         return server.applied.stream()
-                .filter(command -> command instanceof io.flomd.table.LockCommand.OpenSession)
+                .filter(command -> command instanceof io.flomd.table.model.LockCommand.OpenSession)
                 .count();
     }
 

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.LockNotAcquiredException.Reason;
 import io.flomd.server.TestServer;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ServerPlace;

@@ -3,6 +3,7 @@ package io.flomd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.flomd.client.transport.TcpTransport;
 import io.flomd.testing.MostlyWaits;
 import java.io.OutputStream;
 import java.net.Socket;

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.client.transport.TcpTransport;
 import io.flomd.server.TestServer;
 import io.flomd.server.TlsTestServer;
-import io.flomd.table.SessionInfo;
-import io.flomd.table.ViewQuery;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.ViewQuery;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.tls.TestAuthority;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.server.TestServer;
-import io.flomd.table.LockCommand;
+import io.flomd.table.model.LockCommand;
 import io.flomd.testing.FullListener;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedResponder;

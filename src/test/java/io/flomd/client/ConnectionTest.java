@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.client.transport.Transport;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ScriptedServer.Await;
 import io.flomd.testing.ScriptedServer.Close;

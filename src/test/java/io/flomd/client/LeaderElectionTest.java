@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.server.TestServer;
-import io.flomd.table.LockCommand;
+import io.flomd.table.model.LockCommand;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ServerPlace;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.flomd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.flomd.table.AcquireOptions;
+import io.flomd.table.model.AcquireOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.LockNotAcquiredException.Reason;
+import io.flomd.client.transport.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

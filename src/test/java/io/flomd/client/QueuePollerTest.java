@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.client.LockNotAcquiredException.Reason;
-import io.flomd.table.SessionInfo;
+import io.flomd.client.transport.Times;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.List;

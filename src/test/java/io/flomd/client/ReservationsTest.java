@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.observability.Meters;
 import io.flomd.server.Drain;
-import io.flomd.table.LeaseCommand;
+import io.flomd.table.model.LeaseCommand;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.cli.CommandRun;
 import io.flomd.server.TestServer;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.TcpRelay;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.resource.LockMode;
 import io.flomd.server.TestServer;
-import io.flomd.table.Compound;
+import io.flomd.table.model.Compound;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;

@@ -18,18 +18,18 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
 import io.flomd.table.LockTable;
-import io.flomd.table.LockTimes;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionEnd;
-import io.flomd.table.SessionInfo;
 import io.flomd.table.SnapshotWriter;
 import io.flomd.table.WholeTable;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionEnd;
+import io.flomd.table.model.SessionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cluster.EntryCodec.TermStart;
 import io.flomd.engine.SlewingClock;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockLimits;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayList;
 import java.util.List;

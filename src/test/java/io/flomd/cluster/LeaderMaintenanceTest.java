@@ -3,10 +3,10 @@ package io.flomd.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
 import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import java.util.ArrayList;

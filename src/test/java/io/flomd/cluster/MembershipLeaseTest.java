@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.flomd.engine.SlewingClock;
-import io.flomd.table.LockLimits;
+import io.flomd.table.model.LockLimits;
 import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

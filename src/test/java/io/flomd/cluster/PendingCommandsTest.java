@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.CommandCodec;
-import io.flomd.table.LockCommand;
-import io.flomd.table.SessionId;
 import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,8 +3,8 @@ package io.flomd.cluster;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockEngineContract;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 
 /** Runs the contract tests that every lock engine must pass against the replicated engine. */

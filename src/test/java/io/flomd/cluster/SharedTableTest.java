@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.flomd.table.LockEffect;
 import io.flomd.table.LockTable;
 import io.flomd.table.SnapshotWriter;
 import io.flomd.table.WholeTable;
+import io.flomd.table.model.LockEffect;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.flomd.cluster;
 
 import io.flomd.engine.EngineObserver;
 import io.flomd.table.LockTable;
-import io.flomd.table.LockView;
 import io.flomd.table.WholeTable;
+import io.flomd.table.model.LockView;
 import java.util.Iterator;
 import java.util.zip.CRC32;
 

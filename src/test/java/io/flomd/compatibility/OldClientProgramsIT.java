@@ -3,8 +3,8 @@ package io.flomd.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

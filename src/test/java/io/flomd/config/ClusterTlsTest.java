@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.observability.Meters;
-import io.flomd.raft.Certificates;
+import io.flomd.raft.tls.Certificates;
 import io.flomd.tls.TestAuthority;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;

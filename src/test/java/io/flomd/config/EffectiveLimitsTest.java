@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.config.EffectiveLimits.FileDescriptorBudget;
 import io.flomd.config.EffectiveLimits.Heap;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.TestLimits;
 import java.time.Duration;
 import java.util.List;

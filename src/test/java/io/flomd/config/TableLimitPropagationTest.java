@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.config.EffectiveLimits.Heap;
 import io.flomd.table.CommandCodec;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableLimit;
 import io.flomd.table.WholeTable;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

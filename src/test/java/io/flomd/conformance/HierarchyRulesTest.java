@@ -11,8 +11,8 @@ import static io.flomd.testing.Answers.WAITING_FOR_CREATION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.server.TestClient;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules LK-7xx: hierarchical resources. */

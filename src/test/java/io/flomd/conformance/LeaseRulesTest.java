@@ -16,8 +16,8 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.server.TestClient;
 import io.flomd.server.TestServer;
-import io.flomd.table.ViewQuery;
+import io.flomd.table.model.ViewQuery;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.flomd.conformance;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.TestLimits;
 import java.time.ZoneId;
 import java.time.ZoneOffset;

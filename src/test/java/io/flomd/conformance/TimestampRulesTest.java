@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.SlewingClock;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
+import io.flomd.table.model.LockLimits;
 import io.flomd.testing.TestLimits;
 import java.time.Instant;
 import java.time.ZoneOffset;

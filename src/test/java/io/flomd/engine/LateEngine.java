@@ -1,8 +1,8 @@
 package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.SessionInfo;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;

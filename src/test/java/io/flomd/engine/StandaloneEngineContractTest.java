@@ -1,8 +1,8 @@
 package io.flomd.engine;
 
-import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 
 /** Runs the engine contract against the standalone engine. */

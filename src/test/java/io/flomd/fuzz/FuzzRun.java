@@ -32,7 +32,7 @@ public final class FuzzRun {
             "io.flomd.cluster.EntryFuzzTest",
             "io.flomd.tls.PemFileFuzzTest",
             "io.flomd.json.JsonReaderFuzzTest",
-            "io.flomd.cli.CommandLineFuzzTest");
+            "io.flomd.cli.options.CommandLineFuzzTest");
     private static final String TOGETHER = "together";
     /**
      * Jazzer's instrumentation. Branch coverage is enough if the seeds contain all keywords. Tracing comparisons

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockEffect.LeaseReply;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect.LeaseReply;
 import io.flomd.web.ApiProblem;
 import java.util.List;
 import java.util.function.Consumer;

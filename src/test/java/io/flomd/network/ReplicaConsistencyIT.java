@@ -72,7 +72,7 @@ class ReplicaConsistencyIT {
                     }
                     $""".formatted(FAULT, CHANGED)),
             new Change(
-                    "src/main/java/io/flomd/raft/SnapshotManager.java",
+                    "src/main/java/io/flomd/raft/storage/SnapshotManager.java",
                     "offer",
                     "max",
                     "(Boolean.parseBoolean(System.clearProperty(\"is.hit\")) ? 0 : Long.MAX_VALUE)"));

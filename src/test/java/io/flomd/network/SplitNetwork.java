@@ -1,7 +1,7 @@
 package io.flomd.network;
 
-import io.flomd.raft.NodeIdentity;
-import io.flomd.raft.SharedSecret;
+import io.flomd.raft.tls.NodeIdentity;
+import io.flomd.raft.tls.SharedSecret;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.raft.tls.Certificates;
 import io.flomd.tls.PeerNames;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.raft.storage.DamagedFileException;
+import io.flomd.raft.storage.StartRefusedException;
 import io.flomd.testing.LiveFolder;
 import io.flomd.testing.MostlyWaits;
 import java.io.IOException;

@@ -3,6 +3,9 @@ package io.flomd.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.raft.storage.DamagedFileException;
+import io.flomd.raft.storage.LogFolder;
+import io.flomd.raft.storage.StartRefusedException;
 import io.flomd.testing.MostlyWaits;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,6 +3,7 @@ package io.flomd.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.network.RunningProcess;
+import io.flomd.raft.storage.SnapshotFile;
 import io.flomd.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.flomd.engine.FatalErrorHandler;
+import io.flomd.raft.storage.SnapshotManager;
 import io.flomd.testing.MostlyWaits;
 import java.io.IOException;
 import java.nio.file.Path;

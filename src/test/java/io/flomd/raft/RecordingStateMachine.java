@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * A state machine that records the entries as text. It ignores duplicates, because callers may repeat a proposal whose
  * result is unknown.
  */
-class RecordingStateMachine implements ReplicatedStateMachine {
+public class RecordingStateMachine implements ReplicatedStateMachine {
     final List<String> messages = new CopyOnWriteArrayList<>();
     final List<String> leaderships = new CopyOnWriteArrayList<>();
     private final Map<String, String> removals;
@@ -41,7 +41,7 @@ class RecordingStateMachine implements ReplicatedStateMachine {
 
     final AtomicInteger attemptsToBar = new AtomicInteger();
 
-    RecordingStateMachine() {
+    public RecordingStateMachine() {
         this(new ConcurrentHashMap<>());
     }
 

@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.raft.tls.NodeIdentity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

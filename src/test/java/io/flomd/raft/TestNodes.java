@@ -6,6 +6,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
+import io.flomd.raft.tls.NodeIdentity;
+import io.flomd.raft.tls.SharedSecret;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.TcpRelay;
 import java.io.IOException;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.FileSystemUtils;
 
 /** Nodes of one cluster in this process, each with a {@link RecordingStateMachine}. */
-final class TestNodes implements AutoCloseable {
+public final class TestNodes implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 120;
     private static final NodeSettings.Release RELEASE = new NodeSettings.Release("of the test", 2);
     /** The election timeout, which is long enough for a busy machine. */
@@ -44,7 +46,7 @@ final class TestNodes implements AutoCloseable {
     private static final Map<String, NodeIdentity> IDENTITIES = new ConcurrentHashMap<>();
 
     /** Silences Ratis, which logs every step and warns about every node that a test stops. */
-    static void silenceRatis() {
+    public static void silenceRatis() {
         if (LoggerFactory.getLogger("org.apache.ratis") instanceof Logger log) {
             log.setLevel(Level.ERROR);
         }

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.network.Jvm;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockLimits;
-import io.flomd.table.LockView;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;

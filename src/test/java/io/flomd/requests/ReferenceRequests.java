@@ -1,13 +1,13 @@
 package io.flomd.requests;
 
 import io.flomd.requests.Ask.Flag;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import io.flomd.testing.ReferenceLockTable;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;

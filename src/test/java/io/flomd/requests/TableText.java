@@ -1,14 +1,14 @@
 package io.flomd.requests;
 
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LeaseView;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LeaseView;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.conformance.Rule;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockLimits;
-import io.flomd.table.LockView;
-import io.flomd.table.TableLimit;
-import io.flomd.table.ViewQuery;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.TableLimit;
+import io.flomd.table.model.ViewQuery;
 import io.flomd.testing.MostlyWaits;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

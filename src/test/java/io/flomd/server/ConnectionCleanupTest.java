@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LateEngine;
-import io.flomd.table.LockLimits;
+import io.flomd.table.model.LockLimits;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsClient;
 import io.flomd.tls.TlsFiles;

@@ -3,10 +3,10 @@ package io.flomd.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.table.LockEffect.SessionEffect;
-import io.flomd.table.LockEffect.SessionEnded;
-import io.flomd.table.SessionEnd;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LockEffect.SessionEffect;
+import io.flomd.table.model.LockEffect.SessionEnded;
+import io.flomd.table.model.SessionEnd;
+import io.flomd.table.model.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

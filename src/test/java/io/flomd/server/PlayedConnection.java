@@ -4,7 +4,7 @@ import io.flomd.access.AccessControl;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockSession;
 import io.flomd.observability.RequestTraces;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.engine.EffectSink;
 import io.flomd.engine.EngineDecorator;
 import io.flomd.engine.LockSession;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.access.AccessRules;
 import io.flomd.server.ServerListener.Rejection;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -120,7 +120,7 @@ class TlsServerTest {
         try (TlsClient client = connect(good)) {
             client.send(lockMessage("r", 5, true)).receive();
             assertThat(server.engine
-                            .view(io.flomd.table.ViewQuery.all(10))
+                            .view(io.flomd.table.model.ViewQuery.all(10))
                             .sessions()
                             .values())
                     .extracting("principal")

@@ -3,7 +3,7 @@ package io.flomd.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.table.LockCommand;
+import io.flomd.table.model.LockCommand;
 import io.flomd.testing.Transcript;
 import io.flomd.testing.Transcript.Direction;
 import io.flomd.testing.Transcript.Event;

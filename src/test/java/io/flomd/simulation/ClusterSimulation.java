@@ -2,9 +2,9 @@ package io.flomd.simulation;
 
 import io.flomd.cluster.TableReplica;
 import io.flomd.raft.SimulatedClockCheck;
-import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.TestLimits;
 import java.util.ArrayList;
 import java.util.Arrays;

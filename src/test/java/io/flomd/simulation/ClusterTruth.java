@@ -2,12 +2,12 @@ package io.flomd.simulation;
 
 import io.flomd.cluster.TableReplica;
 import io.flomd.simulation.RaftDisk.Entry;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockLimits;
-import io.flomd.table.SessionEnd;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionEnd;
+import io.flomd.table.model.SessionId;
 import io.flomd.testing.LockInvariants;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.flomd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
+import io.flomd.table.model.LockLimits;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.flomd.simulation;
 
-import io.flomd.table.LockLimits;
+import io.flomd.table.model.LockLimits;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;

@@ -1,6 +1,6 @@
 package io.flomd.simulation;
 
-import io.flomd.table.LockLimits;
+import io.flomd.table.model.LockLimits;
 import io.flomd.testing.TestLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

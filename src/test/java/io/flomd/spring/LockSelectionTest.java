@@ -2,7 +2,7 @@ package io.flomd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.table.Compound;
+import io.flomd.table.model.Compound;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.server.TestServer;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LeaseKey;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
 import io.flomd.testing.MostlyWaits;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

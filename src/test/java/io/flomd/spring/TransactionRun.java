@@ -11,7 +11,7 @@ import io.flomd.spring.TransactionProgram.Lose;
 import io.flomd.spring.TransactionProgram.Methods;
 import io.flomd.spring.TransactionProgram.Simple;
 import io.flomd.spring.TransactionProgram.Step;
-import io.flomd.table.LockView;
+import io.flomd.table.model.LockView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -5,6 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayList;
 import java.util.List;

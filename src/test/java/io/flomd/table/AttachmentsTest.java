@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;

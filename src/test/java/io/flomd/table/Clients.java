@@ -1,6 +1,17 @@
 package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;

@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.fuzz.FuzzHarness;
+import io.flomd.table.model.LockCommand;
 import io.flomd.testing.LeaseTraces;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundInvariants;
 import io.flomd.testing.CompoundTraces;

@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.conformance.Rule;
 import io.flomd.table.Clients.Client;
+import io.flomd.table.model.Compound;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.testing.Wish;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

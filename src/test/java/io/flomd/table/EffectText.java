@@ -1,5 +1,8 @@
 package io.flomd.table;
 
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionId;
+
 /** Formats effects as short lines, which make tests easy to read. */
 final class EffectText {
     private EffectText() {}

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.conformance.Rule;
 import io.flomd.table.Clients.Client;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.Parent;
 import io.flomd.testing.Wish;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

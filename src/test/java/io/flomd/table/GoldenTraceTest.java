@@ -3,6 +3,10 @@ package io.flomd.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.ZoneTables;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.GoldenFiles;

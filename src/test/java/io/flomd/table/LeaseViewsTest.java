@@ -3,6 +3,8 @@ package io.flomd.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.table.Clients.Client;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockTimes;
 import io.flomd.testing.Wish;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.flomd.resource.ResourceType;
+import io.flomd.table.model.LockCommand;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;

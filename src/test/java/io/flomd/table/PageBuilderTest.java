@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.ViewQuery;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import java.util.ArrayList;

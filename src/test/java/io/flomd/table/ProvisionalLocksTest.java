@@ -3,6 +3,8 @@ package io.flomd.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.table.Clients.Client;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.Parent;
 import io.flomd.testing.Wish;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

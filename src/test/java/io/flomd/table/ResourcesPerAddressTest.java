@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;

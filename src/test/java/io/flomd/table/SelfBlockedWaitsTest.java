@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.LockInvariants;
 import io.flomd.testing.ReferenceLockTable;

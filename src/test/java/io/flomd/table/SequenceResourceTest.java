@@ -6,6 +6,9 @@ import io.flomd.conformance.Rule;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
 import org.junit.jupiter.api.Test;
 

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.SessionCommands;
 import java.util.List;

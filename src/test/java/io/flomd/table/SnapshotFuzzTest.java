@@ -1,6 +1,9 @@
 package io.flomd.table;
 
 import io.flomd.fuzz.FuzzHarness;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;

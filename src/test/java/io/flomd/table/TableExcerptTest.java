@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Clients.Client;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Wish;

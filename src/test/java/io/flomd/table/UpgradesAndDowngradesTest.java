@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.conformance.Rule;
 import io.flomd.table.Clients.Client;
+import io.flomd.table.model.Compound;
+import io.flomd.table.model.LockCommand;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Wish;

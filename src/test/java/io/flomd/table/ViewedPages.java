@@ -1,5 +1,8 @@
 package io.flomd.table;
 
+import io.flomd.table.model.LockPage;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.ViewQuery;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.DeadlineQueue;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.TestLimits;

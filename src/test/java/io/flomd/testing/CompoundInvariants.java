@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

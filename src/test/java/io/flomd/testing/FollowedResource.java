@@ -4,9 +4,9 @@ import static io.flomd.testing.LockInvariants.require;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import io.flomd.testing.TimestampRules.Moment;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.flomd.testing;
 import static io.flomd.testing.LockInvariants.require;
 
 import io.flomd.resource.ResourceType;
-import io.flomd.table.LockView;
+import io.flomd.table.model.LockView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.flomd.testing;
 
 import static io.flomd.testing.LockInvariants.require;
 
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.flomd.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.Refusal;
-import io.flomd.table.SessionEnd;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionEnd;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Random;

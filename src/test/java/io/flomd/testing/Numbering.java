@@ -1,7 +1,7 @@
 package io.flomd.testing;
 
-import io.flomd.table.LockCommand;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.SessionId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

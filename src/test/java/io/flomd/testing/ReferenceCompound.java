@@ -1,13 +1,13 @@
 package io.flomd.testing;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockEffect;
-import io.flomd.table.Refusal;
-import io.flomd.table.RequestPart;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.RequestPart;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;
 import java.util.List;

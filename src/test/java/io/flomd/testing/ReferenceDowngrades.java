@@ -2,11 +2,11 @@ package io.flomd.testing;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeasedLock;
-import io.flomd.table.LockEffect;
-import io.flomd.table.Refusal;
-import io.flomd.table.RequestPart;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeasedLock;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.RequestPart;
 import io.flomd.testing.ReferenceRequest.Holder;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.flomd.testing;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.Refusal;
-import io.flomd.table.RequestPart;
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.RequestPart;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

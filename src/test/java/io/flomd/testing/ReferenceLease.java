@@ -1,12 +1,12 @@
 package io.flomd.testing;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LeaseKey;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockTimes;
-import io.flomd.table.Refusal;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.Refusal;
 import io.flomd.testing.ReferenceState.Session;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockLimits;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionId;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;

@@ -2,10 +2,10 @@ package io.flomd.testing;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.LeasedLock;
-import io.flomd.table.LockView;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.LeasedLock;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
 import io.flomd.testing.TimestampRules.Moment;
 import java.time.ZoneId;
 import java.util.ArrayList;

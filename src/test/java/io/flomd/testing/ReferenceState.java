@@ -1,15 +1,15 @@
 package io.flomd.testing;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LeaseStatus;
-import io.flomd.table.LockEffect;
-import io.flomd.table.LockLimits;
-import io.flomd.table.LockView;
-import io.flomd.table.Refusal;
-import io.flomd.table.SessionEnd;
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionEnd;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.flomd.testing;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.LockCommand;
-import io.flomd.table.SessionId;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
 import java.util.HashMap;
 import java.util.Map;
 

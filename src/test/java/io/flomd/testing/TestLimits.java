@@ -1,7 +1,7 @@
 package io.flomd.testing;
 
-import io.flomd.table.LockLimits;
-import io.flomd.table.TableLimit;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 
 /** Creates limits for tests from values in the order of {@link TableLimit}. */
 public final class TestLimits {

@@ -1,9 +1,9 @@
 package io.flomd.testing;
 
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockLimits;
 import io.flomd.table.LockTable;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionInfo;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;

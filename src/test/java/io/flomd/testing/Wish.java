@@ -2,11 +2,11 @@ package io.flomd.testing;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.AcquireOptions;
-import io.flomd.table.AcquireRequest;
-import io.flomd.table.Compound;
-import io.flomd.table.Parent;
-import io.flomd.table.RequestPart;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Compound;
+import io.flomd.table.model.Parent;
+import io.flomd.table.model.RequestPart;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

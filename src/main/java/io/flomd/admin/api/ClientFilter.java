@@ -1,6 +1,6 @@
 package io.flomd.admin.api;
 
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiRequest;
 import java.util.List;

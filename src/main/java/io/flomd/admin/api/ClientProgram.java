@@ -1,6 +1,6 @@
 package io.flomd.admin.api;
 
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.flomd.admin.api;
 
-import io.flomd.table.ViewCursor;
+import io.flomd.table.model.ViewCursor;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;

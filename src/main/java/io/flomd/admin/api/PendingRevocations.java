@@ -1,10 +1,10 @@
 package io.flomd.admin.api;
 
 import io.flomd.engine.EngineObserver;
-import io.flomd.table.LeaseCommand;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionId;
 import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.List;

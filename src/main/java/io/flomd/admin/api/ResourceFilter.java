@@ -2,7 +2,7 @@ package io.flomd.admin.api;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiRequest;
 import java.nio.charset.StandardCharsets;

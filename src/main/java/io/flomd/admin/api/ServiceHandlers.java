@@ -6,7 +6,7 @@ import io.flomd.journal.Journal;
 import io.flomd.journal.LockStats;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.TableCounts;
+import io.flomd.table.model.TableCounts;
 import io.flomd.web.ApiJson;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;

@@ -2,7 +2,7 @@ package io.flomd.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.table.SessionInfo;
+import io.flomd.table.model.SessionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

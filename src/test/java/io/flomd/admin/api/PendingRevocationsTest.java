@@ -3,10 +3,10 @@ package io.flomd.admin.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockCommand;
-import io.flomd.table.LockEffect;
-import io.flomd.table.SessionEnd;
-import io.flomd.table.SessionId;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionEnd;
+import io.flomd.table.model.SessionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

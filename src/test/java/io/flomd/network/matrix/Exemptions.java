@@ -2,14 +2,10 @@ package io.flomd.network.matrix;
 
 import io.flomd.network.ClusterNodes.Layout;
 import java.util.Optional;
-import java.util.Set;
 
-/** Lists the cells that need fencing, and those that are expected to fail because of a known defect. */
+/** Lists the cells that need fencing. */
 final class Exemptions {
     private Exemptions() {}
-
-    /** A known shortcoming, and the rules that it may break. */
-    record Defect(String cause, Set<Violation> violations) {}
 
     /**
      * Returns why two jobs may overlap. The bound is the time within which guarantees.md says that the holder stops.
@@ -21,22 +17,14 @@ final class Exemptions {
             case REVOCATION -> Optional.of("A revocation does not wait for the holder.");
             case PROXY_DIES -> when(!client.hasLease(), "The server cannot tell a dead proxy from a dead client.");
 
-            case SERVER_RESTARTS -> when(cell.layout() == Layout.IN_MEMORY, "The server has forgotten the holder.");
+            case SERVER_RESTARTS -> when(losesTable(cell), "The server has forgotten the holder.");
             default -> Optional.empty();
         };
     }
 
-    /** Returns the cell's known defect. A cell that no longer shows it fails, so that the entry is removed. */
-    static Optional<Defect> defect(Cell cell) {
-        return switch (cell.fault()) {
-            case SERVER_RESTARTS ->
-                when(
-                        cell.layout() == Layout.IN_MEMORY,
-                        new Defect(
-                                "An in-memory server forgets keep times, so the scheduled job runs again.",
-                                Set.of(Violation.RAN_TWICE)));
-            default -> Optional.empty();
-        };
+    /** Whether the server forgets its holders and its keep times, so that a scheduled job may also run again. */
+    static boolean losesTable(Cell cell) {
+        return cell.fault() == Fault.SERVER_RESTARTS && cell.layout() == Layout.IN_MEMORY;
     }
 
     private static <T> Optional<T> when(boolean applies, T value) {

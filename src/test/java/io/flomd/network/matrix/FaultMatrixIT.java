@@ -84,13 +84,9 @@ class FaultMatrixIT {
             found.addAll(trial.violations(client));
         }
         System.out.println(report);
-        Exemptions.defect(cell).ifPresent(defect -> {
-            boolean shown = found.removeAll(defect.violations());
-            // At the grant and at the release, chance decides whether a defect shows.
-            assertThat(shown || cell.moment() != Moment.HOLDING)
-                    .withFailMessage("%s%nThis known defect did not show: %s", report, defect.cause())
-                    .isTrue();
-        });
+        if (Exemptions.losesTable(cell)) {
+            found.remove(Violation.RAN_TWICE);
+        }
         assertThat(found).as(() -> report + "\n" + trial.output()).isEmpty();
     }
 }

@@ -1,0 +1,228 @@
+package io.flomd.cli.options;
+
+import io.flomd.cli.options.CommandLine.Given;
+import io.flomd.cli.terminal.CInteger;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.ExitCase;
+import io.flomd.cli.terminal.ExitStatus;
+import io.flomd.cli.terminal.Output;
+import io.flomd.flomconf.FlomConf;
+import io.flomd.flomconf.InvisibleCharacterCheck;
+import io.flomd.text.EscapedText;
+import io.flomd.wire.ReturnCode;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the values of the command line to the settings. */
+public final class OptionValues extends SettingValues {
+    private static final List<Option> SERVERS =
+            List.of(Options.SOCKET_NAME, Options.UNICAST_ADDRESS, Options.MULTICAST_ADDRESS);
+    private static final List<Option> NEEDING_LEASE =
+            List.of(Options.LEASE, Options.KEEP, Options.KEEP_IF, Options.HOLD, Options.TAKE, Options.TAKE_OVER);
+
+    private final CommandLine line;
+
+    OptionValues(CommandSettings settings, Output output) {
+        super(settings, output);
+        this.line = settings.line;
+    }
+
+    @Override
+    void apply() throws CommandFailure {
+        if (hasAny(SERVERS)) {
+            // If the command line names a server, discard all server addresses from configuration files.
+            settings.socketName = null;
+            settings.unicastAddress = null;
+            settings.multicastAddress = null;
+        }
+        super.apply();
+        settings.progress = yesNo(Options.PROGRESS);
+        statuses();
+        settings.keepIf = choice(Options.KEEP_IF, settings.keepIf);
+        settings.withoutServer = choice(Options.WITHOUT_SERVER, settings.withoutServer);
+        settings.underKey = line.text(Options.UNDER);
+        // Scripts with --daemon-lifespan=0 expect an immediate failure if there is no server.
+        settings.retriesConnection =
+                !Integer.valueOf(0).equals(line.number(Options.DAEMON_LIFESPAN)) || line.has(Options.RECONNECT_TIMEOUT);
+        if (settings.action.acquiresLock() && (settings.leaseMillis > 0 || hasAny(NEEDING_LEASE))) {
+            new LeaseOptions(settings, line).apply();
+        }
+        warn();
+    }
+
+    private boolean hasAny(List<Option> options) {
+        for (Option option : options) {
+            if (line.has(option)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Warns about values that are valid, but probably not what the user means. */
+    private void warn() {
+        for (Given given : line.given()) {
+            Option option = given.option();
+            String value = given.value();
+            if (value != null && option == Options.RESOURCE_NAME) {
+                String doubt = InvisibleCharacterCheck.of(value);
+                if (doubt != null) {
+                    output.err("Warning: the name is '" + EscapedText.of(value) + "', with " + doubt);
+                }
+            } else if (value != null && option.argument == Option.Argument.TIME && !option.isInOriginal) {
+                warnIfBare(given.spelling(), value, output);
+            }
+        }
+    }
+
+    /** Warns if a time other than 0 has no unit. */
+    public static void warnIfBare(String spelling, String time, Output output) {
+        Long millis = CInteger.parse(time);
+        if (millis != null && millis > 0) {
+            output.err(OptionHints.forBareTime(spelling, millis));
+        }
+    }
+
+    private void statuses() throws CommandFailure {
+        if (line.has(Options.BUSY_STATUS)
+                && ExitCase.read("busy=" + line.text(Options.BUSY_STATUS), settings.statuses) != null) {
+            throw invalid(Options.BUSY_STATUS, "between 0 and " + ExitStatus.MAX);
+        }
+        for (String list : line.texts(Options.STATUS)) {
+            String mistake = ExitCase.read(list, settings.statuses);
+            if (mistake != null) {
+                throw CommandFailure.error(message(Options.STATUS, mistake))
+                        .because(
+                                "expected CASE=NUMBER with a number from 0 to 255, such as busy=0,no-server=75; the cases are busy,"
+                                        + " no-server, lost and replaced, plus held, kept and free with --show NAME");
+            }
+        }
+        if (!settings.statuses.isEmpty()) {
+            checkCasesCanOccur();
+        }
+    }
+
+    private void checkCasesCanOccur() {
+        boolean showsOnce = (line.text(Options.SHOW) != null || !line.words().isEmpty()) && !line.has(Options.WATCH);
+        for (ExitCase exitCase : settings.statuses.keySet()) {
+            String needed = switch (exitCase) {
+                case NO_SERVER -> "";
+                case BUSY, REPLACED -> settings.action.acquiresLock() ? "" : "a command or --take";
+                case LOST -> settings.action == Action.RUN ? "" : "a command";
+                case HELD, KEPT, FREE ->
+                    settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";
+            };
+            String message = "--status: the case '" + exitCase.word() + "' occurs only with " + needed;
+            if (!needed.isEmpty()) {
+                output.err("flom: warning: " + message);
+            }
+        }
+    }
+
+    @Override
+    boolean has(Option option) {
+        return line.has(option);
+    }
+
+    @Override
+    @Nullable
+    String text(Option option) throws CommandFailure {
+        String text = line.text(option);
+        if (text != null && text.isBlank() && SERVERS.contains(option)) {
+            // An empty host usually comes from an unset shell variable, and Java would resolve it to localhost.
+            throw invalid(option, "a non-empty server address");
+        }
+        return text;
+    }
+
+    @Override
+    @Nullable
+    Integer integer(Option.Int option) {
+        Integer number = line.number(option);
+        if (option == Options.RESOURCE_QUANTITY && number != null && number < 0) {
+            output.err("Resource quantity ignored because negative values (" + number + ") are meaningless");
+            return null;
+        }
+        return number;
+    }
+
+    @Override
+    @Nullable
+    Boolean yesNo(Option option) throws CommandFailure {
+        String value = line.text(option);
+        if (value == null) {
+            return has(option) ? Boolean.TRUE : null;
+        }
+        Boolean yes = FlomConf.yesNo(value);
+        if (yes == null) {
+            throw invalid(option, "yes or no");
+        }
+        return yes;
+    }
+
+    @Override
+    Collection<String> list(Option.Text option) {
+        return line.texts(option);
+    }
+
+    /**
+     * Creates the error for an invalid value of this option. The message is that of the original FLoM command, followed
+     * by the allowed values.
+     */
+    @Override
+    CommandFailure invalid(Option option, String allowed) {
+        if (option == Options.RESOURCE_NAME) {
+            return invalidName();
+        }
+        Given given = Objects.requireNonNull(line.last(option));
+        String value = String.valueOf(given.value());
+        CommandFailure failure;
+        if (option == Options.RESOURCE_CREATE || option == Options.TLS_CHECK_PEER_ID) {
+            failure = CommandFailure.error(message(option, value), null);
+        } else if (option.group == OptionGroup.NETWORK && option.argument == Option.Argument.FILE) {
+            failure = CommandFailure.error(option.name + ": '" + EscapedText.of(value) + "' is not a valid value");
+        } else if (option == Options.SOCKET_NAME && !value.isBlank()) {
+            failure = failureToConnect(option, value, ReturnCode.BUFFER_OVERFLOW);
+        } else if (option == Options.MOUNT_POINT_VFS) {
+            failure = failureToConnect(option, value, ReturnCode.OPENDIR_ERROR);
+        } else {
+            return invalid(given, allowed);
+        }
+        return failure.because(OptionHints.forInvalidValue(given, allowed));
+    }
+
+    static CommandFailure invalid(Given given, String allowed) {
+        return CommandFailure.error(message(given.option(), String.valueOf(given.value())))
+                .because(OptionHints.forInvalidValue(given, allowed));
+    }
+
+    /** Creates the error for the first invalid name. */
+    private CommandFailure invalidName() {
+        String name = "";
+        String mistake = null;
+        for (String one : list(Options.RESOURCE_NAME)) {
+            if (mistake == null) {
+                name = one;
+                mistake = CommandSettings.mistakeIn(one);
+            }
+        }
+        return CommandFailure.error(
+                        "ERROR: '" + name + "' is "
+                                + (name.equals(CommandSettings.DEFAULT_RESOURCE)
+                                        ? "a reserved resource name and can not be set by user"
+                                        : "not a valid name for a resource"),
+                        "flom_config_set_resource_name: ret_cod=-14")
+                .because(String.valueOf(mistake));
+    }
+
+    private static String message(Option option, String value) {
+        return option.name + ": '" + EscapedText.of(value) + "' is an invalid value";
+    }
+
+    private CommandFailure failureToConnect(Option option, String value, ReturnCode code) {
+        output.err(message(option, value));
+        return CommandFailure.error("flom_client_connect: ret_cod=" + code.code() + " (" + code.text() + ")");
+    }
+}

@@ -1,0 +1,5 @@
+/** Starts the job, forwards signals to it, and terminates its processes. */
+@NullMarked
+package io.flomd.cli.process;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package io.flomd.cli.service;
+
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.Output;
+import io.flomd.client.ClientObserver;
+import io.flomd.client.Discovery;
+import io.flomd.client.FlomException;
+import io.flomd.client.RetryPolicy;
+import io.flomd.client.ServerAddress;
+import io.flomd.text.EscapedText;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.List;
+
+/** Finds the hosts whose HTTP API describes the server of a multicast group. */
+record DiscoveredHosts(CommandSettings settings, Output output) {
+    /**
+     * Returns the hosts that answer in the group. If none does, it warns and returns this host, whose server may not be
+     * ready.
+     *
+     * @param hasToken whether the user has given a token. Anyone can answer a query, so no other host may then be asked
+     */
+    List<String> of(String group, boolean hasToken) throws CommandFailure {
+        ServerAddress.Multicast target = new ServerAddress.Multicast(group, settings.multicastPort);
+        List<String> hosts = discover(target).stream()
+                .map(answer -> answer.place().host())
+                .filter(host -> host.matches("[\\w.:%-]+"))
+                .distinct()
+                .toList();
+        if (hosts.isEmpty()) {
+            output.err("flom: no server answered discovery queries at " + target + "; asking this host instead");
+            return List.of(ServiceHttp.LOOPBACK);
+        }
+        List<String> trusted = hosts.stream()
+                .filter(host -> !hasToken || ServerStarter.isLocalHost(host))
+                .toList();
+        if (trusted.isEmpty()) {
+            throw CommandFailure.error("flom: discovery found " + String.join(", ", hosts)
+                    + ", but a token is never sent to a discovered host; specify the server with -a or --show-url");
+        }
+        return trusted;
+    }
+
+    private List<Discovery.Answer> discover(ServerAddress.Multicast target) throws CommandFailure {
+        try {
+            NetworkInterface only =
+                    settings.networkInterface == null ? null : NetworkInterface.getByName(settings.networkInterface);
+            return new Discovery(target, only, ClientFactory.discovery(settings), ClientObserver.NONE).findAll();
+        } catch (FlomException | SocketException e) {
+            if (e instanceof FlomException failure && RetryPolicy.classify(failure) == RetryPolicy.Failure.NO_PATH) {
+                return List.of();
+            }
+            throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
+        }
+    }
+}

@@ -1,0 +1,311 @@
+package io.flomd.table.model;
+
+import io.flomd.resource.ResourceName;
+import io.flomd.table.timestamp.TableZone;
+import io.flomd.text.BoundedText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An input of the {@link io.flomd.table.LockTable}. Commands may arrive late or more than once. The table applies each
+ * command once and ignores duplicates, which do not even advance its time. A {@link LeaseCommand} is always applied,
+ * because it is idempotent.
+ */
+public sealed interface LockCommand
+        permits LockCommand.OpenSession,
+                LockCommand.SessionCommand,
+                LockCommand.RevokeSession,
+                LockCommand.RevokeLock,
+                LockCommand.EndDeadlock,
+                LockCommand.LoseNode,
+                LockCommand.LoseSessions,
+                LockCommand.CountOutage,
+                LockCommand.Configure,
+                LockCommand.RaiseLevel,
+                LockCommand.Recover,
+                LockCommand.Tick,
+                LeaseCommand {
+    /**
+     * Returns the time at which the command was proposed, in microseconds since the epoch. The time of the table never
+     * goes back.
+     */
+    long nowMicros();
+
+    /** Returns the resource or path that the command names, or null. */
+    default @Nullable ResourceName resource() {
+        return null;
+    }
+
+    void accept(Handler handler);
+
+    /**
+     * A command of a session, which numbers its commands 1, 2, 3 … without gaps. The table applies only the next
+     * number. A command that arrives too early must be sent again.
+     */
+    sealed interface SessionCommand extends LockCommand {
+        SessionId session();
+
+        /**
+         * Returns the position of the command in its session, which also identifies the request of an {@link Acquire}.
+         */
+        long number();
+    }
+
+    /**
+     * Opens the session of a client. A node opens its sessions in the order of their ids. The table ignores any id that
+     * is not greater than the node's last one, so that a closed session cannot be reopened.
+     */
+    record OpenSession(SessionId session, long nowMicros, SessionInfo info) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onOpenSession(this);
+        }
+    }
+
+    /**
+     * Records how a client identifies itself.
+     *
+     * @param peerId machine id, cut to {@link BoundedText#MAX_LENGTH} characters, or null
+     * @param process program name, cut to {@link SessionInfo#MAX_PROCESS_LENGTH} characters, or null
+     */
+    record Identify(
+            SessionId session,
+            long number,
+            long nowMicros,
+            @Nullable String peerId,
+            @Nullable String process) implements SessionCommand {
+        public Identify {
+            peerId = peerId == null ? null : BoundedText.of(peerId);
+            process = process == null ? null : BoundedText.of(process, SessionInfo.MAX_PROCESS_LENGTH);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onIdentify(this);
+        }
+    }
+
+    record Acquire(SessionId session, long number, long nowMicros, AcquireRequest request) implements SessionCommand {
+        @Override
+        public ResourceName resource() {
+            return request.resource();
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onAcquire(this);
+        }
+    }
+
+    /**
+     * Releases a lock, or cancels a waiting request.
+     *
+     * @param rollback whether a transactional sequence may issue the value again
+     */
+    record Release(SessionId session, long number, long nowMicros, ResourceName resource, boolean rollback)
+            implements SessionCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRelease(this);
+        }
+    }
+
+    /** Ends the session of a disconnected client, with its locks and waiting requests. */
+    record CloseSession(SessionId session, long number, long nowMicros) implements SessionCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onCloseSession(this);
+        }
+    }
+
+    /**
+     * Drains a session because its server is shutting down: refuses its waiting requests, and closes the session if it
+     * holds no lock. The table does not remember that the session is draining. The server must therefore repeat the
+     * command after each release, and must not send new requests.
+     */
+    record RetireSession(SessionId session, long number, long nowMicros) implements SessionCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRetireSession(this);
+        }
+    }
+
+    /**
+     * Ends a session on behalf of an operator.
+     *
+     * @param reason human-readable, cut to {@link BoundedText#MAX_LENGTH} characters
+     */
+    record RevokeSession(SessionId session, long nowMicros, String reason) implements LockCommand {
+        public RevokeSession {
+            reason = BoundedText.of(reason);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onRevokeSession(this);
+        }
+    }
+
+    /**
+     * Revokes one lock or one waiting request on behalf of an operator. The command includes the request number, so
+     * that a delayed duplicate cannot revoke a lock that was granted later.
+     *
+     * @param resource requested name or path
+     * @param request number of the {@link Acquire}
+     * @param reason human-readable, cut to {@link BoundedText#MAX_LENGTH} characters
+     */
+    record RevokeLock(SessionId session, ResourceName resource, long request, long nowMicros, String reason)
+            implements LockCommand {
+        public RevokeLock {
+            reason = BoundedText.of(reason);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onRevokeLock(this);
+        }
+    }
+
+    /**
+     * Breaks a deadlock. The command takes effect only if the given request is part of a cycle in which the task of
+     * every request is known.
+     */
+    record EndDeadlock(SessionId session, ResourceName resource, long request, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onEndDeadlock(this);
+        }
+    }
+
+    /**
+     * Ends the sessions of a lost node.
+     *
+     * @param lastCounter counter of the last session to close. Sessions with a higher counter were opened after the
+     *     node rejoined
+     */
+    record LoseNode(int nodeId, long lastCounter, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onLoseNode(this);
+        }
+    }
+
+    /**
+     * Withdraws the waiting requests of some sessions of a node, and ends those that hold no lock. The others stay open
+     * until a {@link LoseNode} ends them. None of these requests is granted in the process. The command is ignored
+     * below {@link io.flomd.table.LockTable#LEVEL_5}.
+     *
+     * @param firstCounter counter of the first affected session
+     * @param lastCounter counter of the last affected session
+     */
+    record LoseSessions(int nodeId, long firstCounter, long lastCounter, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onLoseSessions(this);
+        }
+    }
+
+    /**
+     * Changes the settings of the table.
+     *
+     * @param version must be greater than the version of the current settings, or the table ignores the command
+     */
+    record Configure(long version, long nowMicros, LockLimits limits, TableZone zone) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onConfigure(this);
+        }
+    }
+
+    /**
+     * Raises the table level by one, once all nodes of the cluster support the new level.
+     *
+     * @param level must be the next level, or the table ignores the command
+     */
+    record RaiseLevel(int level, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRaiseLevel(this);
+        }
+    }
+
+    /**
+     * Marks the point in the log at which a cluster was recovered or restored. Entries before this point may have been
+     * lost. Fencing tokens continue above the current time. Every lease is revoked, because its client may hold locks
+     * that the table has no record of. The known locks of a lease are kept for one more time to live, which gives the
+     * client time to learn of the revocation.
+     *
+     * <p>This command is valid at every table level, because no earlier release can join a recovered cluster.
+     */
+    record Recover(long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRecover(this);
+        }
+    }
+
+    /**
+     * Shortens all keep times by a period in which the monotonic time stood still. It ends nothing by itself, and
+     * changes no time on which a holder relies. The command is ignored below {@link io.flomd.table.LockTable#LEVEL_5}.
+     */
+    record CountOutage(long outageMicros, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onCountOutage(this);
+        }
+    }
+
+    /**
+     * Advances the time, so that due deadlines take effect.
+     *
+     * @param monotonicMicros monotonic time for leases; 0 if unknown
+     * @param endsLeases whether this tick may expire leases and time out their requests. From
+     *     {@link io.flomd.table.LockTable#LEVEL_5} on, every tick ends the keep times that are due
+     */
+    record Tick(long nowMicros, long monotonicMicros, boolean endsLeases) implements LockCommand {
+        /** Advances the time for resources, but not for leases. */
+        public Tick(long nowMicros) {
+            this(nowMicros, 0, false);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onTick(this);
+        }
+    }
+
+    interface Handler {
+        void onOpenSession(OpenSession command);
+
+        void onIdentify(Identify command);
+
+        void onAcquire(Acquire command);
+
+        void onRelease(Release command);
+
+        void onCloseSession(CloseSession command);
+
+        void onRetireSession(RetireSession command);
+
+        void onRevokeSession(RevokeSession command);
+
+        void onRevokeLock(RevokeLock command);
+
+        void onEndDeadlock(EndDeadlock command);
+
+        void onLoseNode(LoseNode command);
+
+        void onLoseSessions(LoseSessions command);
+
+        void onCountOutage(CountOutage command);
+
+        void onConfigure(Configure command);
+
+        void onRaiseLevel(RaiseLevel command);
+
+        void onRecover(Recover command);
+
+        void onTick(Tick command);
+
+        void onLease(LeaseCommand command);
+    }
+}

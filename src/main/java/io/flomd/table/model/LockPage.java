@@ -1,0 +1,21 @@
+package io.flomd.table.model;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page of the table contents. Immutable. The holders and waiters of one resource may be spread over several pages,
+ * each of which lists the resource again.
+ *
+ * @param view resources in order of name, and requests that wait for creation, in order of resource
+ * @param sessions clients of the sessions in the view
+ * @param leases time until the leases in the view expire, in microseconds
+ * @param requests those requests in the view that have several locks, a parent or children
+ * @param next cursor for the next page; null if this is the last one
+ */
+public record LockPage(
+        LockView view,
+        Map<SessionId, SessionInfo> sessions,
+        Map<SessionId, Long> leases,
+        Map<RequestView.Id, RequestView> requests,
+        @Nullable ViewCursor next) {}
