@@ -160,7 +160,9 @@ public final class LoadRun {
                     SideBySide.median(figures, Figures::p99),
                     SideBySide.median(figures, Figures::p999),
                     SideBySide.median(figures, Figures::cpu),
-                    target.isJava() ? Math.round(SideBySide.median(figures, Figures::allocatedBytes)) + " B" : ""));
+                    target.isJava() && LoadTarget.COUNTS_GARBAGE
+                            ? Math.round(SideBySide.median(figures, Figures::allocatedBytes)) + " B"
+                            : ""));
         }
     }
 }

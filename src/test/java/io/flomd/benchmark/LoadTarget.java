@@ -35,6 +35,9 @@ record LoadTarget(String name, String protocol, long pid, int port, boolean isJa
             Pattern.compile("\"flom-(?:epoll|io_uring)-\\d+\".* allocated=(\\d+)([BKMG])");
     private static final int START_SECONDS = 20;
 
+    /** Counting needs {@code -Dgarbage=true}, because it starts two JVMs for each measurement. */
+    static final boolean COUNTS_GARBAGE = Boolean.getBoolean("garbage");
+
     /** Starts the baseline server, which only sends a fixed response. */
     static LoadTarget ceiling(LoadPrograms programs) throws IOException {
         Process process = new ProcessBuilder(programs.path("bare-server")).start();
@@ -111,7 +114,7 @@ record LoadTarget(String name, String protocol, long pid, int port, boolean isJa
 
     /** Returns the bytes that the event loops have allocated on the heap, or 0 if that is unknown. */
     long allocatedBytes() throws IOException {
-        if (!isJava) {
+        if (!isJava || !COUNTS_GARBAGE) {
             return 0;
         }
         Process jcmd = new ProcessBuilder(

@@ -27,7 +27,7 @@ record ProcessUsage(double processorSeconds, double writtenBytes, double memoryB
         return new ProcessUsage(seconds / processes.size(), written / processes.size(), memory / processes.size());
     }
 
-    private static long field(Process process, String file, String name) throws IOException {
+    static long field(Process process, String file, String name) throws IOException {
         return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), file)).stream()
                 .filter(line -> line.startsWith(name))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))

@@ -15,6 +15,22 @@ import org.junit.jupiter.api.Test;
  */
 class FastRequestParserFuzzTest extends FuzzHarness {
     private static final String END = "</msg>";
+    private static final List<FlomMessage> LEASE_MESSAGES = List.of(
+            new FlomMessage.Unlock("a", false, 7),
+            new FlomMessage.LockRequest(
+                    "peer",
+                    "a",
+                    5,
+                    true,
+                    0,
+                    true,
+                    0,
+                    true,
+                    null,
+                    null,
+                    new LeaseRequestAttributes(null, null, 7, 500, 0, 0, false, null),
+                    "task",
+                    null));
 
     @Override
     protected void check(byte[] input) throws Exception {
@@ -43,6 +59,7 @@ class FastRequestParserFuzzTest extends FuzzHarness {
     @Override
     protected List<byte[]> seeds() {
         List<byte[]> seeds = new ArrayList<>();
+        LEASE_MESSAGES.forEach(message -> seeds.add(MessageWriter.encode(message)));
         for (Transcript transcript : Transcript.all()) {
             String all = String.join("", transcript.texts(Transcript.Direction.CLIENT_TO_SERVER));
             seeds.add(RecordedMessages.bytes(all));
@@ -68,5 +85,13 @@ class FastRequestParserFuzzTest extends FuzzHarness {
             }
         }
         assertThat(unusual).isEmpty();
+    }
+
+    @Test
+    void acceptsRequestAndReleaseOfLease() {
+        for (FlomMessage message : LEASE_MESSAGES) {
+            byte[] bytes = MessageWriter.encode(message);
+            assertThat(new FastRequestParser().read(bytes, 0, bytes.length)).isEqualTo(message);
+        }
     }
 }
