@@ -46,7 +46,8 @@ final class PublicApi {
             Path folder = classes.resolve("io/flomd").resolve(name);
             // The folder may not exist, because earlier releases lack some of the packages.
             try (Stream<Path> files = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
-                for (Path file : files.toList()) {
+                // Subpackages are not exported.
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String simpleName = file.getFileName().toString().replace(".class", "");
                     Class<?> type = Class.forName(OURS + name + "." + simpleName, false, loader);
                     if (!type.isAnonymousClass() && isPublic(type)) {

@@ -161,9 +161,10 @@ class CommandLineTest {
 
     @Test
     void explainsTimeFormatWhenTimeIsInvalid() {
-        assertThat(CommandRun.of("-o", "5min").err())
-                .isEqualTo("flom: a time is a number of milliseconds, or has a unit: 250ms, 1.5s, 10m, 2h, 1d\n"
-                        + "option parsing failed: Cannot parse integer value '5min' for -o\n");
+        assertThat(CommandRun.of("-o", "5min").err()).isEqualTo("""
+                flom: a time is a number of milliseconds, or has a unit: 250ms, 1.5s, 10m, 2h, 1d
+                option parsing failed: Cannot parse integer value '5min' for -o
+                """);
     }
 
     @ParameterizedTest
@@ -232,7 +233,7 @@ class CommandLineTest {
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.out()).isEqualTo(out == null ? "" : out + "\n");
         assertThat(run.asTheOriginal().err()).isEqualTo(err == null ? "" : err.replaceAll(";(?! )", "\n") + "\n");
-        assertThat(out != null && out.contains("not be") || run.err().contains("flom: "))
+        assertThat((out != null && out.contains("not be")) || run.err().contains("flom: "))
                 .as("the cause is named")
                 .isTrue();
     }

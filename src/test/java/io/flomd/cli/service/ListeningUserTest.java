@@ -22,12 +22,12 @@ class ListeningUserTest {
 
     @Test
     void findsNoUserWhenNoProcessListensOnAddress() throws Exception {
-        ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         int port = listener.getLocalPort();
         try (listener) {
             assertThat(ListeningUser.at(InetAddress.getByName("127.0.0.2"), port))
                     .isNull();
         }
-        assertThat(ListeningUser.at(InetAddress.getByName("127.0.0.1"), port)).isNull();
+        assertThat(ListeningUser.at(InetAddress.getLoopbackAddress(), port)).isNull();
     }
 }

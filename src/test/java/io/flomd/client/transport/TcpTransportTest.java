@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.client.Keepalive;
 import io.flomd.testing.ScriptedServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +19,7 @@ class TcpTransportTest {
     void appliesKeepaliveSettingsToSocket() throws Exception {
         try (ScriptedServer server = new ScriptedServer(first(0))) {
             TcpTransport transport = TcpTransport.connect(
-                    new java.net.InetSocketAddress("127.0.0.1", server.port()),
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()),
                     Duration.ofSeconds(1),
                     new Keepalive(33, 4, 5),
                     opened -> {});
@@ -46,7 +48,7 @@ class TcpTransportTest {
             int time, int interval, int probes, int systemTime, int systemInterval, int systemProbes) throws Exception {
         try (ScriptedServer server = new ScriptedServer(first(0))) {
             TcpTransport transport = TcpTransport.connect(
-                    new java.net.InetSocketAddress("127.0.0.1", server.port()),
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()),
                     Duration.ofSeconds(30),
                     new Keepalive(time, interval, probes),
                     opened -> {});

@@ -53,7 +53,7 @@ class TableLimitTest {
         List<TableLimit> reached = new ArrayList<>();
         for (String request : requests(limit)) {
             assertThat(reached).as("limits before the last request").isEmpty();
-            String[] parts = request.split(" ");
+            String[] parts = request.split(" ", -1);
             long client = Long.parseLong(parts[0]);
             if (parts[1].equals("lease")) {
                 for (LockEffect effect :
