@@ -54,7 +54,7 @@ serviceAccount.annotations: {}
 resources:
   requests:
     cpu: 100m
-    memory: 256Mi
+    memory: 384Mi
   limits:
     memory: 1Gi
 startupProbe.periodSeconds: 2

@@ -229,7 +229,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 256Mi
+              memory: 384Mi
           volumeMounts:
             - mountPath: /config
               name: config

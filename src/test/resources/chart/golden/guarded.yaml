@@ -207,7 +207,7 @@ spec:
           memory: 1Gi
         requests:
           cpu: 100m
-          memory: 256Mi
+          memory: 384Mi
       volumeMounts:
         - mountPath: /etc/flomd/tls
           name: tls
@@ -316,7 +316,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 256Mi
+              memory: 384Mi
           volumeMounts:
             - mountPath: /config
               name: config

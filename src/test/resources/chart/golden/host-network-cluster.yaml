@@ -181,7 +181,7 @@ spec:
           memory: 1Gi
         requests:
           cpu: 100m
-          memory: 256Mi
+          memory: 384Mi
       volumeMounts:
         - mountPath: /tmp
           name: tmp
@@ -321,7 +321,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 256Mi
+              memory: 384Mi
           volumeMounts:
             - mountPath: /config
               name: config

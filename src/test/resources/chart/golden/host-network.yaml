@@ -100,7 +100,7 @@ spec:
           memory: 1Gi
         requests:
           cpu: 100m
-          memory: 256Mi
+          memory: 384Mi
       volumeMounts:
         - mountPath: /tmp
           name: tmp
@@ -212,7 +212,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 256Mi
+              memory: 384Mi
           volumeMounts:
             - mountPath: /config
               name: config

@@ -163,7 +163,7 @@ spec:
           memory: 1Gi
         requests:
           cpu: 100m
-          memory: 256Mi
+          memory: 384Mi
       volumeMounts:
         - mountPath: /etc/flomd/tls
           name: tls
@@ -272,7 +272,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 256Mi
+              memory: 384Mi
           volumeMounts:
             - mountPath: /config
               name: config

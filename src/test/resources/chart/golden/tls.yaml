@@ -125,7 +125,7 @@ spec:
           memory: 1Gi
         requests:
           cpu: 100m
-          memory: 256Mi
+          memory: 384Mi
       volumeMounts:
         - mountPath: /etc/flomd/tls
           name: tls
@@ -231,7 +231,7 @@ spec:
               memory: 1Gi
             requests:
               cpu: 100m
-              memory: 256Mi
+              memory: 384Mi
           volumeMounts:
             - mountPath: /config
               name: config

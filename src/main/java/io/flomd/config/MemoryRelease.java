@@ -37,6 +37,7 @@ final class MemoryRelease implements AutoCloseable {
     static final long MAX_TABLE_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryRelease.class);
+    private static final long TRIM_SECONDS = 30;
 
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-memory", true));
@@ -58,15 +59,13 @@ final class MemoryRelease implements AutoCloseable {
     static MemoryRelease start(LockEngine engine) {
         OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         MemoryRelease release = new MemoryRelease(
-                system::getProcessCpuTime, () -> engine.counts().bytes(), MemoryRelease::collectAndShrink);
+                system::getProcessCpuTime, () -> engine.counts().bytes(), System::gc);
         release.timer.scheduleWithFixedDelay(
                 release::check, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        // The compilers keep working under light use, and trimming does not pause the process.
+        release.timer.scheduleWithFixedDelay(
+                MemoryRelease::trimNativeHeap, TRIM_SECONDS, TRIM_SECONDS, TimeUnit.SECONDS);
         return release;
-    }
-
-    private static void collectAndShrink() {
-        System.gc();
-        trimNativeHeap();
     }
 
     /** Asks the C library to return the memory that the JVM's compilers have freed. */

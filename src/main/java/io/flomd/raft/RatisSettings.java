@@ -26,11 +26,13 @@ final class RatisSettings {
 
     /**
      * The log cache is limited to the heap size divided by this number. A small entry takes five times as much space on
-     * the heap as on disk. With this limit, the cache and the open log file together use an eighth of the heap.
+     * the heap as on disk. With this limit, the cache and the open log file together use at most an eighth of the heap.
      */
     private static final int CACHES_IN_HEAP = 64;
 
-    private static final long MAX_CACHE_BYTES = 16L << 20;
+    /** Even a lightly used node fills its cache. A follower that lags by more than this is served from the disk. */
+    private static final long MAX_CACHE_BYTES = 2L << 20;
+
     private static final long MIN_CACHE_BYTES = 1L << 20;
     private static final int MAX_FILES = 1_000_000;
     /**

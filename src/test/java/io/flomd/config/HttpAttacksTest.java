@@ -119,6 +119,15 @@ class HttpAttacksTest {
     }
 
     @Test
+    void tagsRequestMeterWithRouteTemplateInsteadOfPath() throws IOException {
+        ask("DELETE /api/v1/lease/locks/4711", "");
+
+        await().untilAsserted(() -> assertThat(ask("GET /actuator/prometheus", ""))
+                .contains("uri=\"/api/v1/lease/locks/{number}\"")
+                .doesNotContain("locks/4711"));
+    }
+
+    @Test
     void preventsResponseHeaderInjection() throws IOException {
         for (String path : List.of(
                 "/api/v1/resources/%0d%0aX-Evil:%201",

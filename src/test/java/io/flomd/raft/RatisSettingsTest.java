@@ -69,9 +69,9 @@ class RatisSettingsTest {
     @Test
     void scalesLogCacheWithHeapSize() {
         assertThat(RatisSettings.cacheBytes(32L << 20)).isEqualTo(1 << 20);
-        assertThat(RatisSettings.cacheBytes(256L << 20)).isEqualTo(4 << 20);
-        assertThat(RatisSettings.cacheBytes(1L << 30)).isEqualTo(16 << 20);
-        assertThat(RatisSettings.cacheBytes(8L << 30)).isEqualTo(16 << 20);
+        assertThat(RatisSettings.cacheBytes(96L << 20)).isEqualTo(1536 << 10);
+        assertThat(RatisSettings.cacheBytes(1L << 30)).isEqualTo(2 << 20);
+        assertThat(RatisSettings.cacheBytes(8L << 30)).isEqualTo(2 << 20);
     }
 
     @Test
