@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests connections to a draining server that is still waiting for its last holder. */
 @Timeout(120)
-class LateConnectionTest {
+class ShutdownOnlyConnectionTest {
     private static final String SHUTDOWN = TestClient.HEADER
             + "<msg level=\"3\" verb=\"5\" step=\"8\"><session peerid=\"x\"/><shutdown immediate=\"1\"/></msg>";
 
