@@ -25,7 +25,7 @@ class IoUringTest {
         TestsAgain again = new TestsAgain(
                 "io_uring",
                 "TranscriptReplayTest|FlomServerTest|TlsServerTest|ServerAccessTest|DrainTest"
-                        + "|LateConnectionTest|AcceptFailuresTest|ServerWithFaultyEngineTest|SocketFileTest");
+                        + "|ShutdownOnlyConnectionTest|AcceptFailuresTest|ServerWithFaultyEngineTest|SocketFileTest");
         again.run("true");
         assertThat(again.failures()).isEmpty();
         assertThat(again.tests()).isGreaterThanOrEqualTo(MIN_TESTS);
