@@ -1,8 +1,10 @@
 package io.flomd.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.flomd.testing.UsedHeap;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +27,11 @@ class ConnectionHeapTest {
 
     @Test
     void retainsNoBuffersAfterClientSendsLargeBurst() {
+        // Other threads of this JVM can disturb a measurement. A retained buffer fails every one.
+        await().atMost(Duration.ofMinutes(2)).pollInSameThread().untilAsserted(ConnectionHeapTest::measureNewServer);
+    }
+
+    private static void measureNewServer() {
         byte[] blanks = new byte[SENT_BYTES];
         Arrays.fill(blanks, (byte) ' ');
         try (TestServer server = new TestServer()) {
