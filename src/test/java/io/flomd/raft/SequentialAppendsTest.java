@@ -71,6 +71,20 @@ class SequentialAppendsTest {
         }
     }
 
+    /** A new member of a busy cluster gets such a batch, and would then stop as an outdated copy. */
+    @Test
+    void followerDoesNotReportCommitBeyondItsFirstBatch() throws Exception {
+        try (TestNodes nodes = follower();
+                FakeLeader stream = new FakeLeader(nodes, "n2", "n1")) {
+            stream.committed = 100;
+            stream.send(0, 10, 10);
+
+            AppendEntriesReplyProto reply = stream.reply();
+            assertThat(reply.getResult()).isEqualTo(AppendResult.SUCCESS);
+            assertThat(reply.getFollowerCommit()).isEqualTo(9);
+        }
+    }
+
     /** While this node writes the entry of one leader, the next leader sends another entry with the same index. */
     @Test
     void followerStoresEntryFromNewLeaderBeforeAcknowledgingIt() throws Exception {

@@ -78,10 +78,7 @@ record FollowerConfiguration(RaftServer server) {
     private static AppendEntriesReplyProto asReplyToEntries(AppendEntriesReplyProto reply, TermIndex last) {
         AppendEntriesReplyProto.Builder converted = reply.toBuilder().setIsHearbeat(false);
         if (reply.getResult() == AppendResult.SUCCESS) {
-            converted
-                    .setMatchIndex(last.getIndex())
-                    .setNextIndex(last.getIndex() + 1)
-                    .setFollowerCommit(Math.min(reply.getFollowerCommit(), last.getIndex()));
+            converted.setMatchIndex(last.getIndex()).setNextIndex(last.getIndex() + 1);
         }
         return converted.build();
     }

@@ -14,14 +14,14 @@ import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * A proxy for the Ratis server that passes a leader's entries on only after all earlier entries have been written.
- * While Ratis 3.3.0 is writing entries, it mishandles other requests in two ways:
+ * A proxy for the Ratis server that passes a leader's entries on only after all earlier entries have been written, and
+ * puts the actual commit index into every reply. Ratis 3.3.0 has two faults here:
  *
  * <ul>
- *   <li>It treats entries with the same first index as duplicates, even if they come from a new leader. It then
- *       acknowledges an entry that it does not have, and the leader never resends that entry.
- *   <li>It answers heartbeats with the leader's commit index instead of its own. If this node crashed at that moment,
- *       its disk would later be mistaken for a stale copy.
+ *   <li>While it is writing, it treats entries with the same first index as duplicates, even if they come from a new
+ *       leader. It then acknowledges an entry that it does not have, and the leader never resends that entry.
+ *   <li>It reports a commit index beyond its log, both in heartbeats during a write and for a batch that begins with
+ *       the first entry. This node's disk would then be mistaken for a stale copy.
  * </ul>
  */
 final class SequentialAppends {
@@ -42,7 +42,11 @@ final class SequentialAppends {
                 new Class<?>[] {RaftServer.class},
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("appendEntriesAsync")) {
-                        return ordered.append((AppendEntriesRequestProto) arguments[0]);
+                        AppendEntriesRequestProto request = (AppendEntriesRequestProto) arguments[0];
+                        return ordered.append(request)
+                                .thenApply(reply -> reply.toBuilder()
+                                        .setFollowerCommit(ordered.committedIndex(request))
+                                        .build());
                     }
                     if (method.getName().equals("installSnapshot")) {
                         return ordered.configuration.installSnapshot((InstallSnapshotRequestProto) arguments[0]);
@@ -58,10 +62,7 @@ final class SequentialAppends {
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
             // Pass heartbeats on immediately, without waiting for earlier entries to be written to disk.
-            return server.appendEntriesAsync(request)
-                    .thenApply(reply -> reply.toBuilder()
-                            .setFollowerCommit(committedIndex(request))
-                            .build());
+            return server.appendEntriesAsync(request);
         }
         synchronized (this) {
             CompletableFuture<AppendEntriesReplyProto> reply = last.handle((done, failure) -> request)
