@@ -37,7 +37,6 @@ public final class ApiRequest {
 
     /** Reads the parameters in the query and the headers. Unknown or repeated parameters are rejected. */
     void readQueryAndHeaders() {
-
         take(Location.QUERY, exchange.getRequest().getQueryParams());
         MultiValueMap<String, String> headers = new LinkedMultiValueMap<>();
         for (ApiParameter<?> parameter : route.parameters(Location.HEADER)) {

@@ -111,7 +111,6 @@ public final class ApiRoutes implements WebFilter {
         RouterFunctions.Builder builder = RouterFunctions.route();
         Map<String, Set<HttpMethod>> methods = new LinkedHashMap<>();
         for (ApiRoute route : table) {
-
             methods.computeIfAbsent(route.template, none -> new TreeSet<>()).addAll(methodsOf(route));
         }
         methods.forEach((template, allowed) ->

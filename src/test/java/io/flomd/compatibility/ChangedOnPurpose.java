@@ -54,13 +54,13 @@ final class ChangedOnPurpose {
                 : line.equals(changed);
     }
 
-    /** Returns the table rows that changed.txt quotes from upgrading.md, but that are missing from that page. */
+    /** Returns the rows and list items that changed.txt quotes, but that are missing from upgrading.md. */
     static List<String> rowsWithoutPage() {
         String page = read(PAGE);
         return lines().stream()
                 .filter(line -> line.startsWith("# "))
                 .map(line -> line.substring(2))
-                .filter(row -> !page.contains("\n| " + row + " |"))
+                .filter(row -> !page.contains("\n| " + row + " |") && !page.contains("\n* " + row))
                 .toList();
     }
 
