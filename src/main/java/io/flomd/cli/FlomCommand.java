@@ -69,7 +69,6 @@ public final class FlomCommand {
     }
 
     public static void main(String[] args) {
-        NetworkWarmUp.begin();
         Launcher launcher = Launcher.ofProcess();
         int status = runInProcess(args, launcher);
         if (launcher != null) {

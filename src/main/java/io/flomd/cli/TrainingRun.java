@@ -48,7 +48,6 @@ public final class TrainingRun {
                     "[Daemon]\nUnicastAddress=127.0.0.1\nUnicastPort=" + listener.getLocalPort() + "\nLifespan=0\n");
             CommandContext context =
                     new CommandContext(Map.of(), conf, "training", conf, conf, List.of(conf), Output.ofProcess(), true);
-            NetworkWarmUp.begin();
             int status = new FlomCommand(context, Launcher.simulated(OutputStream.nullOutputStream()))
                     .run(new String[] {"-r", "training", "-o", "60000", "--", "true"});
             Files.delete(conf);
