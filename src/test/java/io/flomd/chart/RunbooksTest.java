@@ -37,8 +37,8 @@ class RunbooksTest {
         assertThat(Chart.read(PAGES.resolve(name + ".md")))
                 .startsWith("# " + name + "\n\nSeverity: " + severity + "\n")
                 .containsSubsequence("## Meaning", "## Diagnosis", "```sh\n", "## Mitigation");
-        assertThat(Chart.read(PAGES.resolve(INDEX)))
-                .contains("| [" + name + "](" + name + ".md) | " + severity + " | ");
+        assertThat(Chart.read(PAGES.resolve(INDEX)).split("\n## ", -1))
+.filteredOn(section -> section.startsWith("Severity: " + severity)).singleElement().asString().contains("[" + name + "](" + name + ".md)");
     }
 
     @Test
