@@ -26,7 +26,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
  * documentation recommends, with its default settings.
  */
 enum Library {
-    FLOMD("flomd, no lease", Server.FLOMD, port -> flomd(settings(port))),
+    FLOMD("flomd, no lease", Server.FLOMD, Library::flomd),
     FLOMD_LEASE("flomd, lease", Server.FLOMD, Library::flomdWithLease),
     FLOMD_ON_DISK("flomd, lease, on disk", Server.FLOMD_ON_DISK, Library::flomdWithLease),
     REDISSON("Redisson", Server.REDIS, Library::redisson),
@@ -65,13 +65,16 @@ enum Library {
         return ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port));
     }
 
-    /** Uses a lease as the Spring Boot starter does, so each release waits for its confirmation. */
+    /** Uses a lease as the Spring Boot starter does, and waits for each release. */
     private static NamedLock.Source flomdWithLease(int port) {
-        return flomd(settings(port).lease(Duration.ofSeconds(30)));
+        ConfirmedReleases releases = new ConfirmedReleases();
+        FlomClient client =
+                new FlomClient(settings(port).lease(Duration.ofSeconds(30)).build(), releases);
+        return name -> releases.of(client.lock(name));
     }
 
-    private static NamedLock.Source flomd(ClientSettings.Builder settings) {
-        FlomClient client = new FlomClient(settings.build());
+    private static NamedLock.Source flomd(int port) {
+        FlomClient client = new FlomClient(settings(port).build());
         return name -> NamedLock.of(client.lock(name));
     }
 

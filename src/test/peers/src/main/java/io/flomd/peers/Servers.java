@@ -42,14 +42,8 @@ final class Servers implements AutoCloseable {
         start(Server.POSTGRESQL, (port, home) -> Postgresql.command(home, port));
         Postgresql.createTables(port(Server.POSTGRESQL));
         start(Server.FLOMD, (port, home) -> flomd(flomdJar, port));
-        start(
-                Server.FLOMD_ON_DISK,
-                (port, home) -> flomd(
-                        flomdJar,
-                        port,
-                        "--flom.cluster.node=n1",
-                        "--flom.cluster.members=n1=127.0.0.1:" + freePort(),
-                        "--flom.cluster.data-directory=data"));
+        start(Server.FLOMD_ON_DISK, (port, home) -> flomd(flomdJar, port, "--flom.cluster.data-directory=data"));
+
         start(Server.HAZELCAST, (port, home) -> JavaCommand.of(HazelcastMember.class.getName(), "" + port));
         start(Server.ZOOKEEPER, Servers::zookeeper);
     }

@@ -35,7 +35,7 @@ final class Table {
                 libraries.stream().filter(library -> !library.isFlomd()).toList();
         List<Library> onDisk =
                 others.stream().filter(library -> library.server.onDisk).toList();
-        text.append("\nflomd is first in ").append(rank(Library.FLOMD, others));
+        text.append("\nflomd is first in ").append(rank(Library.FLOMD_LEASE, others));
         text.append("\nAmong those that keep locks on disk, flomd is first in ")
                 .append(rank(Library.FLOMD_ON_DISK, onDisk));
         return text.toString();
