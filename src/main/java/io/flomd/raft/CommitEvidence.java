@@ -21,7 +21,18 @@ record CommitEvidence(RaftServer.Division division) {
         return division.getRaftLog().isOpened() ? byMember(List.copyOf(division.getCommitInfos())) : Map.of();
     }
 
-    static Map<String, Long> byMember(List<CommitInfoProto> commits) {
+    /** Returns the commit index that the receiver of this request is known to have had, or -1. */
+    static long ofAddressee(AppendEntriesRequestProto request) {
+        long highest = -1;
+        for (CommitInfoProto commit : request.getCommitInfosList()) {
+            if (commit.getServer().getId().equals(request.getServerRequest().getReplyId())) {
+                highest = Math.max(highest, commit.getCommitIndex());
+            }
+        }
+        return highest;
+    }
+
+    private static Map<String, Long> byMember(List<CommitInfoProto> commits) {
         return commits.stream()
                 .collect(Collectors.toMap(
                         commit -> commit.getServer().getId().toStringUtf8(),

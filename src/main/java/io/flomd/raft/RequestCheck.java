@@ -97,8 +97,7 @@ record RequestCheck(
         if (current == null || !(message instanceof AppendEntriesRequestProto request) || request.getInitializing()) {
             return null;
         }
-        long formerCommit =
-                CommitEvidence.byMember(request.getCommitInfosList()).getOrDefault(node, -1L);
+        long formerCommit = CommitEvidence.ofAddressee(request);
         String outdated = new CommitEvidence(current).againstOwnLog(formerCommit);
         String problem = outdated == null ? truncationProblem(current, request, formerCommit) : outdated;
         if (problem != null) {
