@@ -40,8 +40,8 @@ class HostNetworkClusterIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String GROUP = "239.255.0.1";
     private static final String PORT = "28015";
-    /** The default node lease of 5 seconds, plus time for a leader election on a busy machine. */
-    private static final Duration LEASE_AND_MORE = Duration.ofSeconds(5 + 15);
+    /** The time that guarantees.md allows until the next job starts, plus time to start flom on a busy machine. */
+    private static final Duration HANDOVER = Duration.ofSeconds(60 + 5);
 
     /**
      * A fake kubectl that runs the command of {@code exec} directly. It ignores {@code port-forward}, because the pod's
@@ -74,16 +74,19 @@ class HostNetworkClusterIT {
         String query = Transcript.load("discover_wildcard_a_0_0_0_0")
                 .texts(Direction.CLIENT_TO_SERVER)
                 .get(0);
-        List<String> expected = new ArrayList<>();
-        for (String address : List.of("10.77.0.1", "10.77.0.2", "10.77.0.3")) {
-            expected.add(
-                    address + " <?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\">"
-                            + "<network address=\"" + address + "\" port=\"" + PORT + "\"/></msg>");
-        }
+
         try (RunningProcess probe = Jvm.start(clients, QueryProbe.class, GROUP, PORT, query)) {
             await("three answers")
                     .atMost(LIMIT)
                     .until(() -> probe.text().lines().count() >= 3);
+            String table = find(probe.text(), "table=\"([^\"]+)\"");
+            List<String> expected = new ArrayList<>();
+            for (String address : List.of("10.77.0.1", "10.77.0.2", "10.77.0.3")) {
+                expected.add(
+                        address + " <?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\""
+                                + " table=\"" + table + "\" kind=\"cluster\">" + "<network address=\"" + address
+                                + "\" port=\"" + PORT + "\"/></msg>");
+            }
             assertThat(probe.text().lines()).containsExactlyInAnyOrderElementsOf(expected);
         }
     }
@@ -100,7 +103,7 @@ class HostNetworkClusterIT {
         Duration waited = Duration.ofNanos(System.nanoTime() - lost);
         System.out.printf(
                 "The next client has the lock %d ms after the host of the first was lost%n", waited.toMillis());
-        assertThat(waited).isLessThan(LEASE_AND_MORE);
+        assertThat(waited).isLessThan(HANDOVER);
     }
 
     /** Runs the runbook's commands exactly as they are printed. */

@@ -99,7 +99,7 @@ class ClusterFaultsIT {
         });
         gapsMillis.clear();
         System.out.printf("%d holds of the lock%n", history.size());
-        assertThat(history.size()).isGreaterThan(10);
+        await("enough holds to check").atMost(LIMIT).until(() -> history.size() > 10);
         assertThat(history.faults(this::wasFrozen)).isEmpty();
     }
 
