@@ -38,7 +38,10 @@ class RunbooksTest {
                 .startsWith("# " + name + "\n\nSeverity: " + severity + "\n")
                 .containsSubsequence("## Meaning", "## Diagnosis", "```sh\n", "## Mitigation");
         assertThat(Chart.read(PAGES.resolve(INDEX)).split("\n## ", -1))
-.filteredOn(section -> section.startsWith("Severity: " + severity)).singleElement().asString().contains("[" + name + "](" + name + ".md)");
+                .filteredOn(section -> section.startsWith("Severity: " + severity))
+                .singleElement()
+                .asString()
+                .contains("[" + name + "](" + name + ".md)");
     }
 
     @Test
