@@ -1,7 +1,5 @@
 package io.flomd.raft;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.flomd.cluster.LogStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,16 +21,19 @@ class MemberWatchTest {
             awaitAnswers(nodes, true, null, true);
             nodes.stop("n3");
             awaitAnswers(nodes, true, null, false);
+            awaitLogged(nodes, output, "member n3 is not responding");
+            awaitLogged(nodes, output, "2 of 3 members remain, so do not stop another node");
             nodes.stop("n1");
             awaitAnswers(nodes, false, null, false);
+            awaitLogged(nodes, output, "1 of 3 members remain, which is no majority");
             nodes.start("n3");
             awaitAnswers(nodes, false, null, true);
-            assertThat(output)
-                    .contains(
-                            "member n3 is not responding",
-                            "2 of 3 members remain, so do not stop another node",
-                            "1 of 3 members remain, which is no majority");
         }
+    }
+
+    /** The status can be ahead of the log, because a node that becomes the leader takes its status from Raft. */
+    private static void awaitLogged(TestNodes nodes, CapturedOutput output, String message) {
+        nodes.await("the message '" + message + "'", () -> output.getAll().contains(message));
     }
 
     private static void awaitAnswers(TestNodes nodes, Boolean... expected) {
