@@ -100,7 +100,7 @@ public final class LeasesBesideClusterLocks implements Runnable, AutoCloseable {
         Path folder = Files.createTempDirectory("flomd-cluster");
         try (NodeProcesses nodes = new NodeProcesses(arguments[0], ServerProcess.HEAP_MEGABYTES, folder)) {
             nodes.awaitReady();
-            ServerProcess leader = nodes.one(true);
+            ServerProcess leader = nodes.leader();
             LoadTarget target = new LoadTarget("leader", "flom", leader.pid(), leader.lockPort(), true, () -> {});
             for (int i = 0; i < WARM_UP_ROUNDS; i++) {
                 programs.measure(target, LOAD, 1);

@@ -69,9 +69,8 @@ final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    /** Returns the leader if {@code leads} is true, and a follower otherwise. */
-    ServerProcess one(boolean leads) {
-        return servers.get(nameOfOne(leads));
+    ServerProcess leader() {
+        return servers.get(nameOfOne(true));
     }
 
     /** Returns the name of the leader if {@code leads} is true, and the name of a follower otherwise. */

@@ -69,7 +69,7 @@ public final class SnapshotsBesideLocks {
     }
 
     private void fill(ExecutorService threads, int locks) throws Exception {
-        int port = nodes.one(true).lockPort();
+        int port = nodes.leader().lockPort();
         List<Callable<Void>> parts = new ArrayList<>();
         for (int i = 0; i < locks / LOCKS_PER_CONNECTION; i++) {
             String prefix = "held" + i + "x";
@@ -106,7 +106,7 @@ public final class SnapshotsBesideLocks {
     }
 
     private void measure(ExecutorService threads) throws Exception {
-        ServerProcess leader = nodes.one(true);
+        ServerProcess leader = nodes.leader();
         LoadPrograms programs = new LoadPrograms();
         LoadTarget target = new LoadTarget("leader", "flom", leader.pid(), leader.lockPort(), false, () -> {});
         Future<Double> load = threads.submit(() -> {
@@ -158,7 +158,7 @@ public final class SnapshotsBesideLocks {
     /** Kills a follower, acquires more locks, and measures how long the follower takes to catch up after a restart. */
     private void catchUp() throws IOException {
         String follower = nodes.nameOfOne(false);
-        int port = nodes.one(true).lockPort();
+        int port = nodes.leader().lockPort();
         nodes.kill(follower);
         try (LoadClient client = new LoadClient(port, 1, "meanwhile")) {
             client.hold(LOCKS_PER_CONNECTION, "meanwhile");
