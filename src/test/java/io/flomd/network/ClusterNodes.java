@@ -28,6 +28,7 @@ public final class ClusterNodes implements AutoCloseable {
     private static final int LOG_PORT = 28_016;
     private static final Pattern LEADER = Pattern.compile("\"leader\":\"(n\\d)\"");
     private static final Pattern READY = Pattern.compile("\"ready\":true");
+    private static final Pattern TERM = Pattern.compile("\"term\":(\\d+)");
     private static final Pattern LEVEL = Pattern.compile("\"level\":(\\d+)");
 
     private final NetworkNamespaces networks = new NetworkNamespaces();
@@ -258,11 +259,20 @@ public final class ClusterNodes implements AutoCloseable {
 
     /** Returns the table level that a node reports. */
     int level(String name) {
+        return awaitNumber(name, LEVEL);
+    }
+
+    /** Returns the Raft term that a node reports. */
+    public int term(String name) {
+        return awaitNumber(name, TERM);
+    }
+
+    private int awaitNumber(String name, Pattern field) {
         int[] found = new int[1];
-        await("the level at " + name).atMost(START_LIMIT).until(() -> {
-            Matcher level = LEVEL.matcher(report(name));
-            if (level.find()) {
-                found[0] = Integer.parseInt(level.group(1));
+        await(field + " at " + name).atMost(START_LIMIT).until(() -> {
+            Matcher number = field.matcher(report(name));
+            if (number.find()) {
+                found[0] = Integer.parseInt(number.group(1));
             }
             return found[0] != 0;
         });

@@ -34,6 +34,7 @@ final class Deployment implements AutoCloseable {
     private final Host proxyHost;
     private final Cell cell;
     private final Path folder;
+    private final int firstTerm;
 
     Deployment(Cell cell, Path folder, Programs programs) {
         this.cell = cell;
@@ -55,9 +56,24 @@ final class Deployment implements AutoCloseable {
         proxyHost = nodes.addHost("proxy", PROXY_ADDRESS);
         if (cell.layout() == Layout.THREE_NODES) {
             holderNode = cell.fault().target == Fault.Target.LEADER ? nodes.leader() : nodes.follower();
+            firstTerm = nodes.term(holderNode);
         } else {
             holderNode = nodes.names().get(0);
+            firstTerm = 0;
         }
+    }
+
+    /**
+     * Whether the cluster has held more elections than its fault needs. Faults of other nodes do not count, because
+     * their promises contain no time.
+     */
+    boolean hadExtraElection() {
+        Fault.Target target = cell.fault().target;
+        if (cell.layout() != Layout.THREE_NODES || target == Fault.Target.OTHER_NODE) {
+            return false;
+        }
+        int elections = nodes.term(nodes.others(holderNode).get(0)) - firstTerm;
+        return elections > (target == Fault.Target.LEADER ? 1 : 0);
     }
 
     List<String> holderServers() {

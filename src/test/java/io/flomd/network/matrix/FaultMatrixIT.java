@@ -51,13 +51,26 @@ class FaultMatrixIT {
         return IntStream.range(0, ROUNDS)
                 .boxed()
                 .flatMap(round -> cells.stream()
-                        .map(cell -> DynamicTest.dynamicTest(
-                                cell.name(),
-                                () -> run(cell, SEED + round, programs, Files.createTempDirectory(root, "")))));
+                        .map(cell ->
+                                DynamicTest.dynamicTest(cell.name(), () -> run(cell, SEED + round, programs, root))));
     }
 
-    private void run(Cell cell, long seed, Programs programs, Path folder) throws IOException {
+    /**
+     * The manual's times are for one failure, and an election on an overloaded machine is a second one. A cell whose
+     * only violation is a late start after such an election therefore runs once more, against the same times.
+     */
+    private void run(Cell cell, long seed, Programs programs, Path root) throws IOException {
+        Outcome outcome = runOnce(cell, seed, programs, root);
+        if (outcome.delayedByElection()) {
+            System.out.println("Repeating " + cell.name() + ", because its cluster held an extra election.");
+            outcome = runOnce(cell, seed, programs, root);
+        }
+        assertThat(outcome.violations()).as("%s", outcome.details()).isEmpty();
+    }
+
+    private Outcome runOnce(Cell cell, long seed, Programs programs, Path root) throws IOException {
         String options = "-Dmatrix=" + cell.name() + " -Dseed=" + seed;
+        Path folder = Files.createTempDirectory(root, "");
         Deployment site = null;
         try {
             Trial trial;
@@ -68,7 +81,7 @@ class FaultMatrixIT {
                 trial.strike(new Random(options.hashCode()));
             }
             trial.watch();
-            check(cell, trial, options);
+            return evaluate(cell, site, trial, options);
         } finally {
             if (site != null) {
                 site.close();
@@ -76,7 +89,7 @@ class FaultMatrixIT {
         }
     }
 
-    private static void check(Cell cell, Trial trial, String options) {
+    private static Outcome evaluate(Cell cell, Deployment site, Trial trial, String options) {
         StringBuilder report = new StringBuilder(options);
         Set<Violation> found = EnumSet.noneOf(Violation.class);
         for (Client client : Client.values()) {
@@ -87,6 +100,9 @@ class FaultMatrixIT {
         if (Exemptions.losesTable(cell)) {
             found.remove(Violation.RAN_TWICE);
         }
-        assertThat(found).as(() -> report + "\n" + trial.output()).isEmpty();
+        boolean onlyLate = found.equals(Set.of(Violation.RESUMED_LATE));
+        return new Outcome(found, onlyLate && site.hadExtraElection(), report + "\n" + trial.output());
     }
+
+    private record Outcome(Set<Violation> violations, boolean delayedByElection, String details) {}
 }

@@ -32,7 +32,9 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
         if (wasStillWaiting(holder)) {
             due = Math.max(due, holder.last());
         }
-        if (!next.ran() || (!promise.keepsLock() && next.first() > due + SLACK_MILLIS)) {
+        if (!next.ran()) {
+            found.add(Violation.NEVER_RESUMED);
+        } else if (!promise.keepsLock() && next.first() > due + SLACK_MILLIS) {
             found.add(Violation.RESUMED_LATE);
         }
         return found;

@@ -50,7 +50,7 @@ class JudgeTest {
     @Test
     void requiresUnaffectedHolderToSucceedAndHandOver() {
         assertThat(KEEPING.queued(completed(-1L, 60_000L), completed(60_010L))).isEmpty();
-        assertThat(KEEPING.queued(lostAt(10), SKIPPED)).containsExactly(Violation.RESUMED_LATE, Violation.LOST_LOCK);
+        assertThat(KEEPING.queued(lostAt(10), SKIPPED)).containsExactly(Violation.NEVER_RESUMED, Violation.LOST_LOCK);
     }
 
     @Test

@@ -6,8 +6,10 @@ enum Violation {
     OVERLAP,
     /** The holder worked for longer than the manual allows. */
     STOPPED_LATE,
-    /** The next job started later than the manual allows, or never. */
+    /** The next job started later than the manual allows. */
     RESUMED_LATE,
+    /** The next job never started. */
+    NEVER_RESUMED,
     /** A holder that should have kept its lock did not succeed. */
     LOST_LOCK,
     /** A client exited with status 0, although its job was cut short or worked without the lock. */
