@@ -127,6 +127,23 @@ class ServerStarterIT {
         assertThat(flom("-d", "0", "--", "true").await().exitStatus()).isEqualTo(99);
     }
 
+    @Test
+    @Tag("release")
+    void runsCommandOnServerThatNeedsOverOneMinuteToStart() throws Exception {
+        try (FlomProcess flom = flom("--", "echo", "ran")) {
+            await().atMost(LIMIT).until(() -> !servers().isEmpty());
+            ProcessHandle server = servers().get(0);
+            signal("STOP", server);
+            await().atMost(LIMIT.multipliedBy(2)).until(() -> flom.err().contains("retrying"));
+            signal("CONT", server);
+
+            CommandRun run = flom.await();
+            assertThat(run.exitStatus()).as(run.err()).isZero();
+            assertThat(run.out()).isEqualTo("ran\n");
+        }
+        await().atMost(LIMIT).until(() -> servers().isEmpty());
+    }
+
     /** Whether a connection to the server's port has data that the server has not read yet. */
     private boolean hasUnreadRequest() throws IOException {
         String place = ":%04X ".formatted(Integer.parseInt(port));

@@ -147,7 +147,11 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
                 throw failure("interrupted", e);
             }
         }
-        server.destroy();
+        // A slow server may be about to serve this command and others, and it exits by itself when it is idle. Servers
+        // without an idle timeout do not, so every failed command would leave one behind.
+        if (settings.daemonLifespanMillis < 0) {
+            server.destroy();
+        }
         throw failure("the temporary server did not respond within " + START_LIMIT_SECONDS + " s; " + log(), null);
     }
 
