@@ -63,6 +63,8 @@ class DiscoveryGroupIT {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "--chdir=" + folder,
+                // The extracted jar starts faster, and all hosts share the CPUs of one machine.
+                "FLOMD_JAR=" + PackagedService.jar(),
                 Jvm.program(),
                 "-Djava.io.tmpdir=" + temporary,
                 "-Djdk.net.hosts.file=hosts"));
