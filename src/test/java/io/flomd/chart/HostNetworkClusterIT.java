@@ -114,10 +114,13 @@ class HostNetworkClusterIT {
         Files.setPosixFilePermissions(bin.resolve("kubectl"), PosixFilePermissions.fromString("rwxr-xr-x"));
         String page = Chart.read(Path.of("src/docs/runbooks/FlomdHoldTooLong.md"));
         long alert = System.nanoTime();
-        Matcher token = Pattern.compile("\"/forgotten\".*?\"token\":\"?(\\d+)")
-                .matcher(operator(bin, find(page, "(?s)```sh\n(.*?)```")));
-        assertThat(token.find()).isTrue();
-        operator(bin, find(page, "`(kubectl exec .*?)`").replace("TOKEN", token.group(1)));
+        String diagnosis = find(page, "(?s)```sh\n(.*?)```");
+        // The list of resources is cached for up to a few seconds, and this lock is only milliseconds old.
+        String listing = await("the lock in the list")
+                .atMost(LIMIT)
+                .until(() -> operator(bin, diagnosis), text -> text.contains("\"/forgotten\""));
+        String token = find(listing, "\"/forgotten\".*?\"token\":\"?(\\d+)");
+        operator(bin, find(page, "`(kubectl exec .*?)`").replace("TOKEN", token));
         lock("/forgotten", "echo", "got it");
         System.out.printf("The lock has its next holder %d ms after the alert%n", millisSince(alert));
         assertThat(holder.awaitEnd(LIMIT)).isNotZero();
@@ -137,9 +140,9 @@ class HostNetworkClusterIT {
         }
     }
 
-    private static String find(String page, String pattern) {
-        Matcher found = Pattern.compile(pattern).matcher(page);
-        assertThat(found.find()).as(pattern).isTrue();
+    private static String find(String text, String pattern) {
+        Matcher found = Pattern.compile(pattern).matcher(text);
+        assertThat(found.find()).as("%s in %s", pattern, text).isTrue();
         return Objects.requireNonNull(found.group(1));
     }
 
