@@ -71,6 +71,17 @@ def renewals_keep_the_lock_beyond_its_ttl_despite_faults(stage: Stage) -> None:
 
 
 @scenario()
+def three_unanswered_renewals_leave_time_for_a_fourth(stage: Stage) -> None:
+    """A proxy forwards requests to a silent node until its health checks have failed."""
+    silence = Delay()
+    stage.proxy.once("renew", *[silence.request] * 3)
+    driver = stage.driver()
+    driver.enter(stage.name)
+    eventually("a fourth renewal", lambda: stage.proxy.count("renew") >= 4)
+    driver.leave()
+
+
+@scenario()
 def a_holder_fails_over_when_its_server_falls_silent(stage: Stage) -> None:
     second = stage.new_proxy()
     driver = stage.driver(url=[stage.proxy.url, second.url], ttlMs=SHORT_TTL_MS)

@@ -141,7 +141,7 @@ class Keeper {
     const lease = this.#lease;
     const held = new Set(lease.held.keys());
     const waiting = new Map(lease.waiting);
-    const answer = await lease.send('PUT', '', {}, BACKGROUND);
+    const answer = await lease.send('PUT', '', {}, { ...BACKGROUND, deadline: lease.validity });
     for (const { number, reason, detail } of Array.isArray(answer.lost) ? answer.lost : [])
       lease.lose(number, reason, detail ?? reason, detail);
     // flomd 1.0.0 lists the requests only on demand.

@@ -7,18 +7,22 @@ const { MISDIRECTED_REQUEST, Server } = require('./server.js');
  * @import { ClientOptions } from './api.js'
  * @import { Problem } from './errors.js'
  * @import { Answer } from './server.js'
+ * @import { Deadline } from './time.js'
  */
 
 /**
  * @typedef {object} SendOptions
  * @property {number} [since] when the caller began to wait for its turn. If all servers have failed since then, so
  *   does the request, because the timeouts of a long queue would add up
+ * @property {Deadline} [deadline] when the caller needs the answer. Attempts become shorter as it approaches
  * @property {AbortSignal} [signal]
  * @property {boolean} [background] whether the request bypasses the queue, and lets the program exit
  */
 
 // The renewer and the event stream have one further connection each.
 const MAX_CONNECTIONS = 8;
+// The share of the timeout that a server has for its answer, however close the deadline is.
+const MIN_TIMEOUT_SHARE = 0.2;
 const TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'";
 
 /** Sends each request to the first server that can answer it. */
@@ -87,15 +91,15 @@ class Transport {
    * @param {SendOptions} options
    * @returns {Promise<Answer & Problem>}
    */
-  async #send(method, path, secret, parameters, { signal, background = false }) {
+  async #send(method, path, secret, parameters, { deadline, signal, background = false }) {
     const body = parameters && JSON.stringify(parameters);
     const headers = await this.headers(secret);
     if (body) Object.assign(headers, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) });
-    const exchange = { method, path, headers, body, timeoutMs: this.timeoutMs, signal, background };
     const failures = [];
     let problem;
     let permanent = 0;
     for (const server of this.servers) {
+      const exchange = { method, path, headers, body, timeoutMs: this.#timeoutBefore(deadline), signal, background };
       const { status, answer, failure, untrusted } = await server.exchange(exchange);
       signal?.throwIfAborted();
       if (answer && status < 300) return answer;
@@ -112,6 +116,16 @@ class Transport {
     if (permanent === failures.length) throw new RefusedError(message, problem);
     this.#outage = { time: performance.now(), message, problem };
     throw new UnavailableError(message, problem);
+  }
+
+  /**
+   * Uses at most half of the remaining time, so that an unanswered attempt leaves time for another one.
+   *
+   * @param {Deadline | undefined} deadline
+   */
+  #timeoutBefore(deadline) {
+    if (!deadline || deadline.passed) return this.timeoutMs;
+    return Math.min(this.timeoutMs, Math.max(deadline.remainingMs / 2, this.timeoutMs * MIN_TIMEOUT_SHARE));
   }
 
   async token() {

@@ -17,12 +17,14 @@ from urllib.parse import quote, urlsplit
 
 from ._connection import Connection
 from ._errors import RefusedError, UnavailableError, error_of
-from ._support import log
+from ._support import Deadline, log
 
 Json = dict[str, Any]
 
 # The renewer and the event stream have one further connection each.
 MAX_CONNECTIONS = 8
+# The share of the timeout that a server has for its answer, however close the deadline is.
+MIN_TIMEOUT_SHARE = 0.2
 MISDIRECTED_REQUEST = 421
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
 UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
@@ -87,21 +89,30 @@ class Transport:
             self._permits.put(None)
         weakref.finalize(self, _close_all, *self._idle.values())
 
-    def send(self, method: str, path: str, secret: str, parameters: Json | None, since: float | None) -> Json:
+    def send(
+        self,
+        method: str,
+        path: str,
+        secret: str,
+        parameters: Json | None,
+        since: float | None,
+        deadline: Deadline | None = None,
+    ) -> Json:
         """Try each server once. All requests of the API are idempotent, so callers may repeat them.
 
         Args:
             since: When the caller began to wait for its turn. If all servers have failed since then, so does this
                 request, because the timeouts of a long queue would add up. None bypasses the queue.
+            deadline: When the caller needs the answer. Attempts become shorter as it approaches.
         """
         if since is None:
-            return self._send(method, path, secret, parameters)
+            return self._send(method, path, secret, parameters, deadline)
         self._permits.get()
         try:
             when, message, problem = self._outage
             if when > since:
                 raise UnavailableError(message, problem)
-            return self._send(method, path, secret, parameters)
+            return self._send(method, path, secret, parameters, deadline)
         finally:
             self._permits.put(None)
 
@@ -114,15 +125,16 @@ class Transport:
             raise ValueError("the token must consist of visible ASCII characters")
         return f"{headers}Authorization: Bearer {token.strip()}\r\n"
 
-    def _send(self, method: str, path: str, secret: str, parameters: Json | None) -> Json:
+    def _send(self, method: str, path: str, secret: str, parameters: Json | None, deadline: Deadline | None) -> Json:
         headers = self.headers(secret)
         failures: list[str] = []
         problem: Json = {}
         permanent = 0
         first = self._servers.index(self.server)
         for server in self._servers[first:] + self._servers[:first]:
+            request = server.message(method, path, headers, parameters)
             try:
-                status, content = self._exchange(server, server.message(method, path, headers, parameters))
+                status, content = self._exchange(server, request, self._timeout_before(deadline))
             except OSError as error:
                 failure = str(error) or repr(error)
                 permanent += isinstance(error, ssl.SSLCertVerificationError)
@@ -153,17 +165,25 @@ class Transport:
         self._outage = (time.monotonic(), message, problem)
         raise UnavailableError(message, problem)
 
-    def _exchange(self, server: Server, message: bytes) -> tuple[int, bytes]:
+    def _timeout_before(self, deadline: Deadline | None) -> float:
+        """Use at most half of the remaining time, so that an unanswered attempt leaves time for another one."""
+        if deadline is None or deadline.passed():
+            return self.timeout
+        return min(self.timeout, max(deadline.remaining() / 2, self.timeout * MIN_TIMEOUT_SHARE))
+
+    def _exchange(self, server: Server, message: bytes, timeout: float) -> tuple[int, bytes]:
         idle = _take(self._idle[server])
-        connection = idle or Connection(server.connect(self.timeout))
+        connection = idle or Connection(server.connect(timeout))
         try:
+            if connection.socket.gettimeout() != timeout:
+                connection.socket.settimeout(timeout)
             status = connection.request(message)
             content = connection.body()
         except BaseException as error:
             connection.socket.close()
             if idle and isinstance(error, (ConnectionError, ssl.SSLError)):
                 self._distrust(server)
-                return self._exchange(server, message)
+                return self._exchange(server, message, timeout)
             raise
         if connection.reusable:
             self._idle[server].append(connection)

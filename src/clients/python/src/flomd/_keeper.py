@@ -134,7 +134,7 @@ class Keeper:
         """Renew the lease, and catch up on missed events. The list of losses is not enough, because it is bounded."""
         lease = self._lease
         held, waiting = set(lease.held), set(lease.waiting)
-        answer = lease.send("PUT", "")
+        answer = lease.send("PUT", "", deadline=lease.validity)
         for lost in answer.get("lost", ()):
             lease.lose(lost["number"], lost["reason"], lost.get("detail", lost["reason"]), lost.get("detail"))
         if "held" not in answer:

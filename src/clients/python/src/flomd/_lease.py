@@ -72,11 +72,18 @@ class Lease:
         # Reentrant, because a signal handler or a finalizer may release a lock.
         self.mutex = threading.RLock()
 
-    def send(self, method: str, path: str, parameters: Json | None = None, since: float | None = None) -> Json:
+    def send(
+        self,
+        method: str,
+        path: str,
+        parameters: Json | None = None,
+        since: float | None = None,
+        deadline: Deadline | None = None,
+    ) -> Json:
         """Send a request. Its success proves that the lease was renewed, at the earliest when it was sent."""
         validity = Deadline(self.ttl * (1 - SAFETY_MARGIN))
         try:
-            answer = self.transport.send(method, path, self.secret, parameters, since)
+            answer = self.transport.send(method, path, self.secret, parameters, since, deadline)
         except LockLostError as error:
             if error.reason == "lease-over":
                 self.end(error.detail)
