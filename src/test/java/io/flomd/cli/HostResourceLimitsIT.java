@@ -45,6 +45,15 @@ class HostResourceLimitsIT extends FlomScriptFixture {
                 .isEqualTo(new CommandRun(0, "ran\n", ""));
     }
 
+    private Process startWithProcessLimit(int limit, String command) throws IOException {
+        return script.start(
+                "cp '" + FlomScript.PATH + "' \"$FLOM_JAR\" .",
+                "chmod a+rwX . *",
+                "export FLOM_JAR=$PWD/flom.jar HOME=$PWD",
+                "exec prlimit --nproc=" + limit + " setpriv --reuid " + NEXT_USER.getAndIncrement()
+                        + " --clear-groups ./flom" + flom("-- " + command));
+    }
+
     /** Starts flom with a command that keeps forking, and waits until the user's process limit is reached. */
     private Process startAllProcesses() throws IOException {
         Files.writeString(dir.resolve("fill.py"), """
@@ -58,12 +67,7 @@ class HostResourceLimitsIT extends FlomScriptFixture {
                     open("full", "w").close()
                 time.sleep(600)
                 """);
-        Process flom = script.start(
-                "cp '" + FlomScript.PATH + "' \"$FLOM_JAR\" .",
-                "chmod a+rwX . *",
-                "export FLOM_JAR=$PWD/flom.jar HOME=$PWD",
-                "exec prlimit --nproc=60 setpriv --reuid " + NEXT_USER.getAndIncrement() + " --clear-groups ./flom"
-                        + flom("-- python3 fill.py"));
+        Process flom = startWithProcessLimit(60, "python3 fill.py");
         // The script starts three processes: the JVM, the command, and a guard that terminates the command if the JVM
         // is killed.
         await().atMost(LIMIT).until(() -> flom.children().count() == 3);
@@ -74,7 +78,8 @@ class HostResourceLimitsIT extends FlomScriptFixture {
 
     private void assertThatItEnds(Process flom, int status) throws Exception {
         try {
-            assertThat(script.await(flom).exitStatus()).isEqualTo(status);
+            CommandRun run = script.await(flom);
+            assertThat(run.exitStatus()).as(run::toString).isEqualTo(status);
         } finally {
             ProcessTrees.kill(flom);
         }

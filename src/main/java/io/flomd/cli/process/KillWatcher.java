@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  * same unless it was killed too.
  *
  * <p>The watcher's command line contains neither "flom" nor "java", so it survives {@code pkill -f} with either word.
+ *
+ * @param shell null if the shell has started, but the process limit left no room for the JDK's thread that reaps it
+ * @param mark the command's mark, which is one of the shell's arguments
  */
-public record KillWatcher(Process shell) {
+public record KillWatcher(@Nullable Process shell, String mark) {
     private static final String SETSID = "/usr/bin/setsid";
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM USR1 USR2 ALRM PIPE
@@ -62,19 +65,29 @@ public record KillWatcher(Process shell) {
                                 .toString());
         builder.environment().put("PROGRAM", LostCommand.class.getName());
         try {
-            return new KillWatcher(builder.start());
+            return new KillWatcher(builder.start(), mark);
         } catch (IOException noShell) {
             return null;
+        } catch (OutOfMemoryError noReaperThread) {
+            return new KillWatcher(null, mark);
         }
     }
 
     /** Stops the watcher and waits for its exit, because nobody might reap an orphan in a container. */
     public void close() throws InterruptedException {
+        if (shell == null) {
+            ProcessHandle.current().children().filter(this::isShell).forEach(ProcessHandle::destroyForcibly);
+            return;
+        }
         try (OutputStream pipe = shell.getOutputStream()) {
             pipe.write('\n');
         } catch (IOException killed) {
             // The watcher was killed, so there is nothing to stop.
         }
         shell.waitFor(1, TimeUnit.SECONDS);
+    }
+
+    private boolean isShell(ProcessHandle child) {
+        return child.info().commandLine().orElse("").contains(mark);
     }
 }

@@ -332,6 +332,9 @@ public final class ProcessTree {
             return sender.waitFor(SENDER_LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (IOException noSuchProgram) {
             return false;
+        } catch (OutOfMemoryError noReaperThread) {
+            // The shell has started, and took the last process that the user's limit allows.
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;
