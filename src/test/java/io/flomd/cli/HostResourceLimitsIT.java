@@ -7,8 +7,12 @@ import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +94,33 @@ class HostResourceLimitsIT extends FlomScriptFixture {
         Process flom = startAllProcesses();
         flom.destroy();
         assertThatItEnds(flom, 128 + 15);
+    }
+
+    /** The last thread that flom starts is the one with which the JDK reaps the watcher process. */
+    @Test
+    void completesCommandWhenProcessLimitLeavesNoRoomForLastThread() throws Exception {
+        Process sample = startWithProcessLimit(60, "sleep 600");
+        int needed = await().atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> threadNames(sample), names -> names.contains("process reaper"))
+                .size();
+        sample.destroy();
+        assertThatItEnds(sample, 128 + 15);
+
+        assertThatItEnds(startWithProcessLimit(needed - 1, "sleep 2"), 0);
+    }
+
+    private static List<String> threadNames(Process root) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (ProcessHandle process :
+                Stream.concat(Stream.of(root.toHandle()), root.descendants()).toList()) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+                for (Path thread : threads.toList()) {
+                    names.add(Files.readString(thread.resolve("comm")).strip());
+                }
+            }
+        }
+        return names;
     }
 
     @Test
