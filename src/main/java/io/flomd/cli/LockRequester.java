@@ -84,6 +84,11 @@ final class LockRequester {
                 if (!RetryPolicy.classify(e).isWorthWaiting()) {
                     throw e;
                 }
+                if (settings.leaseMillis != 0 && settings.resourceTimeoutMillis == 0 && RetryPolicy.wasTurnedAway(e)) {
+                    // Nodes refuse to open a lease during an election. With -o 0 there is no time to search, but the
+                    // request itself waits for the election, as it does without a lease.
+                    return;
+                }
                 if (settings.unicastAddress == null && settings.multicastAddress != null) {
                     trace.onDiscoveryFailed();
                 }

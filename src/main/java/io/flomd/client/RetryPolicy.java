@@ -54,6 +54,11 @@ public final class RetryPolicy {
         };
     }
 
+    /** Whether a server accepted the connection and then closed it, as a node without a leader does. */
+    public static boolean wasTurnedAway(FlomException why) {
+        return why instanceof ServerUnavailableException && why.code() != ReturnCode.CONNECT_ERROR;
+    }
+
     /** Whether the failure is reported as "no server", as opposed to an error of the request or of TLS. */
     public static boolean isOutage(FlomException why) {
         return switch (why.code()) {

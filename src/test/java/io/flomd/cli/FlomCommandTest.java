@@ -14,12 +14,17 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.server.TestServer;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ScriptedServer.Pause;
+import io.flomd.testing.TcpRelay;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the flom command in process, against a real server. */
 @MostlyWaits
@@ -50,7 +56,7 @@ class FlomCommandTest {
 
     @BeforeEach
     void start() {
-        server = new TestServer();
+        server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 100));
         port = server.address().getPort();
     }
 
@@ -264,6 +270,27 @@ class FlomCommandTest {
         try (ScriptedServer liar = new ScriptedServer(new ScriptedServer.Send(ScriptedServer.HEADER + element))) {
             CommandRun run = CommandRun.at(liar.port(), "--verbose", "-r", "a.b", "--", "true");
             assertThat(run.out()).endsWith("Locked element is 'a\\u001b[2J\\nb'\n");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--quiet", "--keep=50m", "--lease=30s", "--hold=1m"})
+    void waitsForElectionEvenIfItDoesNotWaitForLock(String option) throws Exception {
+        int leaderPort = FreePorts.one();
+        CompletableFuture<CommandRun> run;
+        try (ServerSocket notReady = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            notReady.setSoTimeout(60_000);
+            String nodes = "127.0.0.1:" + leaderPort + ",127.0.0.1:" + notReady.getLocalPort();
+            run = CompletableFuture.supplyAsync(
+                    () -> CommandRun.of("-a", nodes, "-r", "foo", "-o", "0", option, "--", "true"),
+                    work -> new Thread(work).start());
+            for (int round = 0; round < 5; round++) {
+                notReady.accept().close();
+            }
+        }
+        TcpRelay leader = new TcpRelay(leaderPort, port);
+        try (leader) {
+            assertThat(run.get(1, TimeUnit.MINUTES)).isEqualTo(new CommandRun(0, "", ""));
         }
     }
 
