@@ -94,9 +94,10 @@ class ServerTlsTest {
         Files.move(broken, files.certificate(), StandardCopyOption.ATOMIC_MOVE);
         await().atMost(PATIENCE).until(() -> reloads("failed") == 1);
         assertThat(shown.context()).isSameAs(first);
-        assertThat(output)
-                .contains("keeping the old one")
-                .contains(files.certificate() + " contains no PEM certificate");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(output)
+                        .contains("keeping the old one")
+                        .contains(files.certificate() + " contains no PEM certificate"));
 
         Files.delete(files.certificate());
         await().atMost(PATIENCE).until(() -> reloads("failed") == 2);
@@ -105,7 +106,7 @@ class ServerTlsTest {
         Files.copy(next.privateKey(), files.privateKey(), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(next.certificate(), files.certificate());
         await().atMost(PATIENCE).until(() -> "two".equals(shown.names().commonName()));
-        assertThat(reloads("replaced")).isEqualTo(1);
+        await().atMost(PATIENCE).until(() -> reloads("replaced") == 1);
         assertThat(shown.context()).isNotSameAs(first);
     }
 
