@@ -67,6 +67,11 @@ public final class TcpRelay implements AutoCloseable {
             try {
                 Link link = new Link(caller, new Socket(entrance.getInetAddress(), to));
                 links.add(link);
+                if (entrance.isClosed()) {
+                    // A blocked accept() can still return a connection that arrives just after the socket was closed.
+                    link.close();
+                    return;
+                }
                 run(() -> link.carry(link.caller, link.called));
                 run(() -> link.carry(link.called, link.caller));
             } catch (IOException refused) {
