@@ -2,7 +2,7 @@
 # Tests upgrades and rollbacks of the chart on the current kubectl cluster, using the helm on the PATH. Run it with both
 # Helm 3 and Helm 4.
 # Usage: src/test/scripts/upgrade-kubernetes.sh REPOSITORY EARLIER_TAG TAG [SCENARIO...]
-# EARLIER_TAG is an image of release 1.0.0 (commit 14b7b1b), and TAG is an image of the current source.
+# EARLIER_TAG is an image of release 1.1.0 (commit 72a7151), and TAG is an image of the current source.
 # The scenarios are single, node, cluster, secrets and majority. By default, all of them run, each in a namespace that
 # the script creates and deletes.
 set -euo pipefail
@@ -15,7 +15,7 @@ work=$(mktemp -d)
 cd "$work"
 ln -s "$root/helm" helm
 mkdir earlier
-git -C "$root" archive 14b7b1b helm/flomd | tar x -C earlier
+git -C "$root" archive 72a7151 helm/flomd | tar x -C earlier
 kubectl config view --minify --flatten >config
 chmod 600 config
 export KUBECONFIG=$work/config
@@ -85,7 +85,7 @@ upgrade_and_roll_back() {
     ready; runs "$tag"; "$@"
     [ "$(secrets)" = "$before" ]
     helm test flomd --logs | grep 'flomd works'
-    passed 'the chart of 14b7b1b is upgraded, and helm test prints its log'
+    passed 'the chart of 72a7151 is upgraded, and helm test prints its log'
     helm rollback flomd 1
     ready; runs "$earlier_tag"; "$@"
     [ "$(secrets)" = "$before" ]
@@ -98,8 +98,8 @@ single() {
 }
 
 upgrade_nodes() {
-    # Limit the table format to level 4, because the earlier release cannot read a higher level.
-    install earlier/helm/flomd "$earlier_tag" --set cluster.enabled=true --set "cluster.nodes=$1" --set config.flom.cluster.max-level=4
+    # Limit the table format to level 5, because the earlier release cannot read a higher level.
+    install earlier/helm/flomd "$earlier_tag" --set cluster.enabled=true --set "cluster.nodes=$1" --set config.flom.cluster.max-level=5
     flom flomd-0 -r /kept --take=4h
     upgrade_and_roll_back held
 }

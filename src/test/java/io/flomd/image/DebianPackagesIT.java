@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the life cycle of the Debian packages in a container, from installation to purge. */
 @Tag("system")
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DebianPackagesIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String INSTALL = "apt-get install -q -y --no-install-recommends ";
+    /** The last release whose package installed a server that keeps its locks in memory. */
+    private static final String RELEASE_WITHOUT_STORAGE = "14b7b1b";
 
     private static final String LOG = "until journalctl -u flomd | grep 'survive a restart'; do sleep 0.1; done";
 
@@ -104,16 +108,22 @@ class DebianPackagesIT {
         assertThat(run("find / -xdev -name '*flom*' -not -path '/srv/*'")).isEmpty();
     }
 
-    @Test
-    void upgradeFromLatestReleaseKeepsSettingsAndLocks() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_WITHOUT_STORAGE, Releases.LATEST})
+    void upgradeKeepsSettingsAndLocks(String release) throws IOException {
         SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
         for (String name : List.of("flom.deb", "flomd.deb")) {
-            Files.copy(OtherBuilds.earlierPackage(Releases.LATEST, name), shared.resolve("released-" + name));
+            Files.copy(OtherBuilds.earlierPackage(release, name), shared.resolve("released-" + name));
         }
         host = new DebianHost(shared);
         run(INSTALL + "/srv/released-flomd.deb /srv/released-flom.deb");
-        run(NODE + "systemctl restart flomd");
+        if (release.equals(RELEASE_WITHOUT_STORAGE)) {
+            run(NODE + "systemctl restart flomd");
+        }
         run("flom -r /kept --take=1h");
+        // dpkg may add a file such as application.yml.dpkg-dist, which the service does not read.
+        String list = "ls /etc/flomd/*.yml";
+        String settings = run(list);
         String process = "systemctl show --property=MainPID flomd";
         String before = run(process);
 
@@ -121,7 +131,7 @@ class DebianPackagesIT {
 
         assertThat(run("dpkg-query --show --showformat='${Version}' flomd"))
                 .isEqualTo(run("dpkg-deb --field /srv/flomd.deb Version"));
-        assertThat(run("ls /etc/flomd")).as("an upgrade changes no storage").isEqualTo("application.yml");
+        assertThat(run(list)).as("an upgrade changes no storage").isEqualTo(settings);
         assertThat(run(process)).as("the upgrade restarts the service").isNotEqualTo(before);
         assertThat(run("flom -r /backup -- echo locked")).isEqualTo("locked");
         assertThat(host.run("flom -r /kept -o 0 -- echo never").status())

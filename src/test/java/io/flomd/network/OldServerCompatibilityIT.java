@@ -33,7 +33,7 @@ class OldServerCompatibilityIT {
     private static final String WITHOUT_CHILD_LOCKS = "a51e15c";
 
     @ParameterizedTest
-    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b"})
+    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b", "72a7151"})
     void currentLibraryWorksWithServerOfEarlierRelease(String release) throws IOException {
         int port = FreePorts.one();
         List<String> command = new ArrayList<>(List.of(Jvm.program()));

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -57,6 +59,7 @@ class RollingUpgradeIT {
     private static final String SEQUENCE = "_s_orders[1]";
     private static final String RELEASE_OF_LEVEL_2 = "3db6ca8";
     private static final String RELEASE_OF_LEVEL_3 = "a51e15c";
+    private static final String RELEASE_OF_LEVEL_4 = "14b7b1b";
 
     @TempDir
     private Path root;
@@ -141,21 +144,22 @@ class RollingUpgradeIT {
         assertThat(history.faults((earlier, later) -> false)).isEmpty();
     }
 
-    /** The latest release must be able to read what the current build writes while the table level is held. */
-    @Test
-    void keepsLeasedLocksDuringUpgradeFromLatestReleaseAndRollback() throws InterruptedException {
-        List<String> latest = OtherBuilds.earlier(Releases.LATEST);
-        startNodes(latest);
+    /** A release must be able to read what the current build writes at the table level of that release. */
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE_OF_LEVEL_4, Releases.LATEST})
+    void keepsLeasedLocksDuringUpgradeAndRollback(String release) throws InterruptedException {
+        List<String> old = OtherBuilds.earlier(release);
+        startNodes(old);
         level = nodes.level("n1");
         List<RunningProcess> leased = startLeaseHolders();
         for (String name : nodes.names()) {
-            restart("upgraded from the latest release, and held", name, present, "--flom.cluster.max-level=" + level);
+            restart("upgraded from " + release + ", and held", name, present, "--flom.cluster.max-level=" + level);
         }
         for (String name : nodes.names()) {
-            restart("back to the latest release", name, latest);
+            restart("back to " + release, name, old);
         }
         for (String name : nodes.names()) {
-            restart("upgraded from the latest release", name, present);
+            restart("upgraded from " + release, name, present);
         }
         awaitLevel(LockTable.NEWEST_LEVEL);
         requireEqualTables();

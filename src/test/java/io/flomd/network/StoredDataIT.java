@@ -73,10 +73,12 @@ class StoredDataIT {
                 "3db6ca8/one-stopped" + LATE,
                 "a51e15c/one-crashed" + LATE,
                 "14b7b1b/one-stopped" + LATE,
-                "14b7b1b/three-crashed" + SOON);
-        return Stream.of("b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b")
+                "72a7151/single-crashed" + LATE,
+                "72a7151/three-crashed" + SOON);
+        Stream<String> clusters = Stream.of("b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b", "72a7151")
                 .flatMap(release -> Stream.of("one-crashed", "one-stopped", "three-crashed", "three-stopped")
-                        .map(name -> release + "/" + name))
+                        .map(name -> release + "/" + name));
+        return Stream.concat(clusters, Stream.of("72a7151/single-crashed", "72a7151/single-stopped"))
                 .flatMap(data -> Stream.of(SOON, LATE)
                         .filter(age -> ALL || usual.contains(data + age))
                         .map(age -> Arguments.of(data, age)));

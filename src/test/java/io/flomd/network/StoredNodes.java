@@ -63,10 +63,14 @@ final class StoredNodes implements AutoCloseable {
                 "--flom.discovery.enabled=false",
                 // Use a long lease, because other tests run in parallel and may stall a node for a while.
                 "--flom.cluster.node-lease=20s",
-                // The file lists member ids, such as n1@aaf73d0b2bbf47f0, but the setting takes only names.
-                "--flom.cluster.members=" + stored.getProperty("members").replaceAll("@\\p{XDigit}+", ""),
-                "--flom.cluster.node=" + stored.getProperty("node"),
                 "--flom.cluster.data-directory=" + record.getParent()));
+        // The file lists member ids, such as n1@aaf73d0b2bbf47f0, but the setting takes only names.
+        String members = stored.getProperty("members").replaceAll("@\\p{XDigit}+", "");
+        // A persistent single server has no port for other nodes, and its settings name no members.
+        if (!members.endsWith(":0")) {
+            command.add("--flom.cluster.members=" + members);
+            command.add("--flom.cluster.node=" + stored.getProperty("node"));
+        }
         sockets.add(socket);
         return host.start(command.toArray(new String[0]));
     }
