@@ -5,10 +5,12 @@ import { Client } from '../../node/src/index.js';
 
 const [name, file] = process.argv.slice(2);
 
-const { TOKEN_FILE } = process.env;
+const { TOKEN_FILE, FLOM_CLIENT_CRASHDETECTION } = process.env;
 const options = TOKEN_FILE ? { token: () => readFileSync(TOKEN_FILE, 'utf8') } : {};
+const detection = FLOM_CLIENT_CRASHDETECTION === 'true' ? { crashDetection: true } : {};
+const client = new Client(undefined, { ...options, ...detection });
 
-await new Client(undefined, options).withLock(name, { waitMs: 600_000 }, async ({ token, signal }) => {
+await client.withLock(name, { waitMs: 600_000 }, async ({ token, signal }) => {
   for (let step = 0; step < 9000 && !signal.aborted; step++) {
     appendFileSync(file, `${Date.now()} ${token}\n`);
     if (existsSync(`${file}.finish`)) {

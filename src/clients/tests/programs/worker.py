@@ -9,7 +9,9 @@ import flomd
 
 name, file = sys.argv[1:]
 token = Path(os.environ["TOKEN_FILE"]).read_text if "TOKEN_FILE" in os.environ else None
-with flomd.Client(token=token).lock(name, wait=600) as lock, open(file, "a", buffering=1) as steps:
+attached = os.environ.get("FLOM_CLIENT_CRASHDETECTION") == "true"
+client = flomd.Client(token=token, crash_detection=True) if attached else flomd.Client(token=token)
+with client.lock(name, wait=600) as lock, open(file, "a", buffering=1) as steps:
     for _ in range(9000):
         now = int(time.time() * 1000)
         if not lock.is_held():

@@ -1,6 +1,9 @@
 package io.flomd.network.matrix;
 
-/** The clients that share each fault. All of them use their default timers. */
+/**
+ * The clients that share each fault. All of them use their default settings, except that the attached ones turn crash
+ * detection on.
+ */
 enum Client {
     FLOM,
     FLOM_LEASE,
@@ -8,14 +11,17 @@ enum Client {
     JAVA,
     SPRING,
     PYTHON,
-    NODE;
+    NODE,
+    ATTACHED_SPRING,
+    ATTACHED_PYTHON,
+    ATTACHED_NODE;
 
     boolean hasLease() {
         return this != FLOM && this != JAVA;
     }
 
     boolean attachesLease() {
-        return this == SPRING || this == PYTHON || this == NODE;
+        return this == ATTACHED_SPRING || this == ATTACHED_PYTHON || this == ATTACHED_NODE;
     }
 
     /** Returns the name of the lock that only this kind of client uses. */

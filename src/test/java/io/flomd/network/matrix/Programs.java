@@ -67,15 +67,24 @@ final class Programs {
 
     /** Returns the command with which a client runs a job under its lock. {@link Job} appends the last argument. */
     List<String> command(Client client, List<String> servers) {
+        List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=" + System.getenv("PATH")));
+        if (client.attachesLease()) {
+            command.add("FLOM_CLIENT_CRASHDETECTION=true");
+        }
+        command.addAll(program(client, servers));
+        return command;
+    }
+
+    private List<String> program(Client client, List<String> servers) {
         String lock = client.lock();
         return switch (client) {
             case FLOM -> flom(servers, "-r " + lock);
             case FLOM_LEASE -> flom(servers, "--lease -r " + lock);
             case CRONTAB -> flom(servers, crontabOptions);
             case JAVA -> java(servers, "Worker", lock);
-            case SPRING -> java(servers, "SpringWorker", lock);
-            case PYTHON -> overHttp(servers, "python3", "worker.py", lock);
-            case NODE -> overHttp(servers, "node", "worker.mjs", lock);
+            case SPRING, ATTACHED_SPRING -> java(servers, "SpringWorker", lock);
+            case PYTHON, ATTACHED_PYTHON -> overHttp(servers, "python3", "worker.py", lock);
+            case NODE, ATTACHED_NODE -> overHttp(servers, "node", "worker.mjs", lock);
         };
     }
 
@@ -107,8 +116,6 @@ final class Programs {
                 servers.stream().map(server -> "http://" + server + ":8080").collect(Collectors.joining(","));
         return List.of(
                 "env",
-                "-i",
-                "PATH=" + System.getenv("PATH"),
                 "PYTHONPATH=src/clients/python/src",
                 "PYTHONDONTWRITEBYTECODE=1",
                 "FLOM_URL=" + urls,
