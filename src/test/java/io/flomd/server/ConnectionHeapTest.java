@@ -1,10 +1,8 @@
 package io.flomd.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.flomd.testing.UsedHeap;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,13 +23,29 @@ class ConnectionHeapTest {
      */
     private static final int MAX_BYTES_KEPT_OF_WHAT_WAS_SENT = 1024;
 
+    /** Other threads of this JVM can disturb a measurement, whereas a retained buffer fails every one. */
+    private static final int MAX_MEASUREMENTS = 3;
+
     @Test
     void retainsNoBuffersAfterClientSendsLargeBurst() {
-        // Other threads of this JVM can disturb a measurement. A retained buffer fails every one.
-        await().atMost(Duration.ofMinutes(2)).pollInSameThread().untilAsserted(ConnectionHeapTest::measureNewServer);
+        List<Usage> measured = new ArrayList<>();
+        while (measured.size() < MAX_MEASUREMENTS && measured.stream().noneMatch(Usage::isWithinLimits)) {
+            measured.add(measureNewServer());
+        }
+        assertThat(measured)
+                .as(
+                        "a connection may use %d bytes and keep %d more after a burst",
+                        MAX_BYTES_OF_A_CONNECTION, MAX_BYTES_KEPT_OF_WHAT_WAS_SENT)
+                .anyMatch(Usage::isWithinLimits);
     }
 
-    private static void measureNewServer() {
+    private record Usage(long bytesOfConnection, long bytesKept) {
+        boolean isWithinLimits() {
+            return bytesOfConnection < MAX_BYTES_OF_A_CONNECTION && bytesKept < MAX_BYTES_KEPT_OF_WHAT_WAS_SENT;
+        }
+    }
+
+    private static Usage measureNewServer() {
         byte[] blanks = new byte[SENT_BYTES];
         Arrays.fill(blanks, (byte) ' ');
         try (TestServer server = new TestServer()) {
@@ -49,12 +63,12 @@ class ConnectionHeapTest {
                 sendAndAwait(clients.get(i), new byte[0]);
             }
             long before = UsedHeap.bytes();
-            assertThat((before - empty) / CONNECTIONS).isLessThan(MAX_BYTES_OF_A_CONNECTION);
             for (TestClient client : clients) {
                 sendAndAwait(client, blanks);
             }
-            assertThat((UsedHeap.bytes() - before) / CONNECTIONS).isLessThan(MAX_BYTES_KEPT_OF_WHAT_WAS_SENT);
+            long after = UsedHeap.bytes();
             clients.forEach(TestClient::close);
+            return new Usage((before - empty) / CONNECTIONS, (after - before) / CONNECTIONS);
         }
     }
 
