@@ -51,16 +51,36 @@ record InstalledRelease(Path jar, Path home) {
                 .start();
     }
 
+    /** Returns the command line that starts the service through its script. */
+    List<String> command(int lockPort, int httpPort) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "-C",
+                workingDirectory().toString(),
+                home.resolve("bin/flomd").toString()));
+        command.addAll(portSettings(lockPort, httpPort));
+        return command;
+    }
+
+    private static List<String> portSettings(int lockPort, int httpPort) {
+        return List.of(
+                "--flom.daemon.unicast-port=" + lockPort,
+                "--flom.daemon.multicast-port=0",
+                "--flom.admin.token-directory=",
+                "--server.port=" + httpPort);
+    }
+
+    private Path workingDirectory() throws IOException {
+        return Files.createDirectories(home.resolve("work"));
+    }
+
     private Process startService(List<String> launcher, int lockPort, int httpPort, String... settings)
             throws IOException {
         List<String> command = new ArrayList<>(launcher);
-        command.add("--flom.daemon.unicast-port=" + lockPort);
-        command.add("--flom.daemon.multicast-port=0");
-        command.add("--flom.admin.token-directory=");
-        command.add("--server.port=" + httpPort);
+        command.addAll(portSettings(lockPort, httpPort));
         command.addAll(List.of(settings));
         return new ProcessBuilder(command)
-                .directory(Files.createDirectories(home.resolve("work")).toFile())
+                .directory(workingDirectory().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(home.resolve(lockPort + ".log").toFile())
                 .start();

@@ -1,22 +1,21 @@
 package io.flomd.benchmark;
 
+import io.flomd.network.RunningProcess;
+import io.flomd.network.ServerLauncher;
 import io.flomd.testing.FreePorts;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** A cluster of three packaged servers on this machine, with TLS between the nodes. */
 final class NodeProcesses implements AutoCloseable {
     private static final int NODES = 3;
+    private static final Duration START_LIMIT = Duration.ofMinutes(10);
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final String jar;
@@ -24,7 +23,7 @@ final class NodeProcesses implements AutoCloseable {
     private final Path folder;
     private final String members;
     private final Map<String, ServerProcess> servers = new TreeMap<>();
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final ServerLauncher launcher = new ServerLauncher();
 
     /**
      * Starts the nodes. Call {@link #awaitReady} to wait until they accept clients.
@@ -35,10 +34,7 @@ final class NodeProcesses implements AutoCloseable {
         this.jar = jar;
         this.heapMegabytes = heapMegabytes;
         this.folder = folder;
-        List<Integer> ports = FreePorts.some(NODES);
-        members = IntStream.range(0, NODES)
-                .mapToObj(i -> "n" + i + "=127.0.0.1:" + ports.get(i))
-                .collect(Collectors.joining(","));
+        members = ServerLauncher.members("127.0.0.1", FreePorts.some(NODES));
         for (int i = 0; i < NODES; i++) {
             start("n" + i);
         }
@@ -46,25 +42,26 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Starts a node and waits until its process is up. The node may not accept clients yet. */
     ServerProcess start(String name) throws IOException {
-        ServerProcess server = new ServerProcess(
-                heapMegabytes,
-                jar,
-                "--flom.cluster.members=" + members,
-                "--flom.cluster.node=" + name,
-                "--flom.cluster.secret=correct horse battery",
-                "--flom.cluster.data-directory=" + folder.resolve(name));
+        int lockPort = FreePorts.one();
+        int httpPort = FreePorts.one();
+        List<String> command = new ArrayList<>(ServerProcess.command(heapMegabytes, jar, lockPort, httpPort));
+        command.addAll(ServerLauncher.nodeSettings(members, name, folder.resolve(name)));
+        command.add(ServerLauncher.SECRET);
+        RunningProcess running = launcher.start(name, httpPort, command);
+        running.await("that it is up", START_LIMIT, line -> line.contains(" is up after "));
+        ServerProcess server = new ServerProcess(running.process(), lockPort, httpPort);
         servers.put(name, server);
         return server;
     }
 
     /** Kills a node. */
     void kill(String name) {
-        servers.get(name).close();
+        launcher.kill(name);
     }
 
     /** Waits until all nodes accept clients. */
     void awaitReady() {
-        while (!servers.values().stream().allMatch(server -> report(server).contains("\"ready\":true"))) {
+        while (!servers.keySet().stream().allMatch(launcher::isReady)) {
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
@@ -75,25 +72,16 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Returns the name of the leader if {@code leads} is true, and the name of a follower otherwise. */
     String nameOfOne(boolean leads) {
+        String leader = launcher.leader();
         return servers.keySet().stream()
-                .filter(name -> report(servers.get(name)).contains("\"role\":\"leader\"") == leads)
+                .filter(name -> name.equals(leader) == leads)
                 .findFirst()
                 .orElseThrow();
     }
 
-    /** Returns the cluster status that a node reports, as JSON. */
-    private String report(ServerProcess server) {
-        URI address = URI.create("http://127.0.0.1:" + server.httpPort() + "/api/v1/cluster");
-        try {
-            return http.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
-                    .body();
-        } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     @Override
     public void close() {
-        servers.values().forEach(ServerProcess::close);
+        System.out.print(launcher.warnings());
+        launcher.close();
     }
 }

@@ -1,7 +1,6 @@
 package io.flomd.benchmark;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -36,26 +35,9 @@ final class ServerProcess implements AutoCloseable {
 
     /** Starts the server with the given heap size. */
     ServerProcess(int heapMegabytes, String jar, String... more) throws IOException {
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.add("-Xmx" + heapMegabytes + "m");
-        if (!hasCollector(System.getenv("JAVA_TOOL_OPTIONS"))) {
-            words.add("-XX:+UseSerialGC");
-            // By default, a full collection leaves megabytes of dead objects in place, which count as used heap.
-            words.add("-XX:MarkSweepAlwaysCompactCount=1");
-        }
-        words.addAll(List.of(
-                "-jar",
-                Path.of(jar).toAbsolutePath().toString(),
-                "--flom.daemon.unicast-port=0",
-                "--flom.discovery.enabled=false",
-                "--server.port=0"));
+        List<String> words = new ArrayList<>(command(heapMegabytes, jar, 0, 0));
         words.addAll(List.of(more));
-        process = new ProcessBuilder(words)
-                // Use a working directory that does not contain the application.yml of another build.
-                .directory(new File(System.getProperty("java.io.tmpdir")))
-                .redirectErrorStream(true)
-                .start();
+        process = new ProcessBuilder(words).redirectErrorStream(true).start();
         BufferedReader log =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         for (String line = log.readLine(); line != null; line = log.readLine()) {
@@ -67,6 +49,34 @@ final class ServerProcess implements AutoCloseable {
             }
         }
         throw new IOException(jar + " does not start");
+    }
+
+    /** Represents a server that is already running. */
+    ServerProcess(Process process, int lockPort, int httpPort) {
+        this.process = process;
+        this.lockPort = lockPort;
+        this.httpPort = httpPort;
+    }
+
+    /** Returns the command line of a server. For a port of 0, the server chooses a free one. */
+    static List<String> command(int heapMegabytes, String jar, int lockPort, int httpPort) {
+        List<String> words = new ArrayList<>();
+        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.add("-Xmx" + heapMegabytes + "m");
+        if (!hasCollector(System.getenv("JAVA_TOOL_OPTIONS"))) {
+            words.add("-XX:+UseSerialGC");
+            // By default, a full collection leaves megabytes of dead objects in place, which count as used heap.
+            words.add("-XX:MarkSweepAlwaysCompactCount=1");
+        }
+        words.addAll(List.of(
+                // Ignore the application.yml in the working directory, which may belong to another build.
+                "-Dspring.config.location=classpath:/application.yml",
+                "-jar",
+                Path.of(jar).toAbsolutePath().toString(),
+                "--flom.daemon.unicast-port=" + lockPort,
+                "--flom.discovery.enabled=false",
+                "--server.port=" + httpPort));
+        return words;
     }
 
     /**

@@ -6,18 +6,14 @@ import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
+import io.flomd.network.ServerLauncher;
 import io.flomd.testing.FreePorts;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** A new cluster of flomd or of etcd on this host, with default settings. All nodes start at the same time. */
 abstract class ThreeNodes implements AutoCloseable {
@@ -26,6 +22,7 @@ abstract class ThreeNodes implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
 
     final List<Process> processes = new ArrayList<>();
+    final ServerLauncher launcher = new ServerLauncher();
     private final List<Integer> ports = FreePorts.some(3 * NODES);
 
     int clientPort(int node) {
@@ -58,26 +55,25 @@ abstract class ThreeNodes implements AutoCloseable {
      * list.
      */
     String members(String scheme) {
-        return IntStream.range(0, NODES)
-                .mapToObj(node -> "n" + node + "=" + scheme + "127.0.0.1:" + peerPort(node))
-                .collect(Collectors.joining(","));
+        return ServerLauncher.members(scheme + "127.0.0.1", ports.subList(NODES, 2 * NODES));
     }
 
     @Override
     public void close() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        launcher.close();
+    }
+
+    final void start(int node, List<String> command) {
+        processes.add(launcher.start("n" + node, httpPort(node), command).process());
     }
 
     static final class Flomd extends ThreeNodes {
         Flomd(InstalledRelease release, Path data) throws IOException {
             for (int node = 0; node < NODES; node++) {
-                processes.add(release.startInstalled(
-                        clientPort(node),
-                        httpPort(node),
-                        "--flom.cluster.members=" + members(""),
-                        "--flom.cluster.node=n" + node,
-                        "--flom.cluster.secret=correct horse battery",
-                        "--flom.cluster.data-directory=" + data.resolve("n" + node)));
+                List<String> command = new ArrayList<>(release.command(clientPort(node), httpPort(node)));
+                command.addAll(ServerLauncher.nodeSettings(members(""), "n" + node, data.resolve("n" + node)));
+                command.add(ServerLauncher.SECRET);
+                start(node, command);
             }
         }
 
@@ -92,16 +88,8 @@ abstract class ThreeNodes implements AutoCloseable {
             }
         }
 
-        int leader() throws IOException {
-            for (int node = 0; node < NODES; node++) {
-                URI status = URI.create("http://127.0.0.1:" + httpPort(node) + "/api/v1/cluster");
-                try (InputStream body = status.toURL().openStream()) {
-                    if (new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("\"role\":\"leader\"")) {
-                        return node;
-                    }
-                }
-            }
-            throw new IOException("the cluster has no leader");
+        int leader() {
+            return Integer.parseInt(launcher.leader().substring(1));
         }
     }
 
@@ -110,15 +98,17 @@ abstract class ThreeNodes implements AutoCloseable {
             for (int node = 0; node < NODES; node++) {
                 String peers = "http://127.0.0.1:" + peerPort(node);
                 String clients = "http://127.0.0.1:" + clientPort(node);
-                processes.add(startSilently(
-                        "etcd",
-                        "--name=n" + node,
-                        "--data-dir=" + data.resolve("n" + node),
-                        "--listen-peer-urls=" + peers,
-                        "--initial-advertise-peer-urls=" + peers,
-                        "--listen-client-urls=" + clients,
-                        "--advertise-client-urls=" + clients,
-                        "--initial-cluster=" + members("http://")));
+                start(
+                        node,
+                        List.of(
+                                "etcd",
+                                "--name=n" + node,
+                                "--data-dir=" + data.resolve("n" + node),
+                                "--listen-peer-urls=" + peers,
+                                "--initial-advertise-peer-urls=" + peers,
+                                "--listen-client-urls=" + clients,
+                                "--advertise-client-urls=" + clients,
+                                "--initial-cluster=" + members("http://")));
             }
         }
 

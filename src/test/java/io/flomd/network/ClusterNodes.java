@@ -1,13 +1,11 @@
 package io.flomd.network;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A cluster of flomd processes, by default three, each in its own network namespace with its own host name. Test
@@ -24,10 +21,8 @@ import org.awaitility.core.ConditionTimeoutException;
  * over TCP.
  */
 public final class ClusterNodes implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofMinutes(10);
+    private static final int HTTP_PORT = 8080;
     private static final int LOG_PORT = 28_016;
-    private static final Pattern LEADER = Pattern.compile("\"leader\":\"(n\\d)\"");
-    private static final Pattern READY = Pattern.compile("\"ready\":true");
     private static final Pattern TERM = Pattern.compile("\"term\":(\\d+)");
     private static final Pattern LEVEL = Pattern.compile("\"level\":(\\d+)");
 
@@ -40,7 +35,7 @@ public final class ClusterNodes implements AutoCloseable {
     private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<String, Installation> installed = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
-    private final Map<String, RunningProcess> processes = new TreeMap<>();
+    private final ServerLauncher servers = new ServerLauncher();
 
     /** How many servers there are, and whether they store their locks. */
     public enum Layout {
@@ -90,6 +85,7 @@ public final class ClusterNodes implements AutoCloseable {
             names.forEach(this::start);
             names.forEach(this::awaitReady);
         } catch (RuntimeException | AssertionError e) {
+            servers.close();
             networks.close();
             throw e;
         }
@@ -183,7 +179,7 @@ public final class ClusterNodes implements AutoCloseable {
     }
 
     public void start(String name) {
-        processes.put(name, hosts.get(name).start(command(name).toArray(new String[0])));
+        servers.startOn(hosts.get(name), name, HTTP_PORT, command(name));
     }
 
     /** Returns the command line of a node. */
@@ -192,64 +188,40 @@ public final class ClusterNodes implements AutoCloseable {
                 names.stream().map(member -> member + "=" + logAddress(member)).collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(List.of("env"));
         command.addAll(environment);
-        command.addAll(List.of(
-                Jvm.program(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Djdk.net.hosts.file=" + namesFile()));
         Installation installation = installed.get(name);
-        command.addAll(installation.build());
-        command.addAll(List.of(
-                "--flom.daemon.unicast-address=" + address(name),
-                "--flom.daemon.socket-name=" + socket(name),
-                "--flom.discovery.enabled=false"));
-        if (layout != Layout.IN_MEMORY) {
-            command.add("--flom.cluster.data-directory=" + directory(name));
-        }
+        List<String> build = new ArrayList<>(List.of("-Djdk.net.hosts.file=" + namesFile()));
+        build.addAll(installation.build());
+        command.addAll(ServerLauncher.command(build));
+        command.add("--flom.daemon.unicast-address=" + address(name));
+        command.add("--flom.daemon.socket-name=" + socket(name));
         if (layout == Layout.THREE_NODES) {
-            command.addAll(List.of(
-                    "--flom.cluster.members=" + members,
-                    "--flom.cluster.node=" + name,
-                    "--flom.cluster.secret=correct horse battery"));
+            command.addAll(ServerLauncher.nodeSettings(members, name, directory(name)));
+            command.add(ServerLauncher.SECRET);
+        } else if (layout == Layout.ONE_NODE) {
+            command.add("--flom.cluster.data-directory=" + directory(name));
         }
         command.addAll(installation.settings());
         return command;
     }
 
     public void awaitReady(String name) {
-        try {
-            await(name + " to take clients")
-                    .atMost(START_LIMIT)
-                    .pollInterval(Duration.ofMillis(300))
-                    .until(() -> isReady(name));
-        } catch (ConditionTimeoutException e) {
-            throw new AssertionError(name + " takes no clients: " + report(name) + "\n" + log(name), e);
-        }
+        servers.awaitReady(name, () -> isReady(name));
     }
 
     private boolean isReady(String name) {
-        String report = report(name);
         return layout == Layout.IN_MEMORY
                 ? ask(name, "/actuator/health/readiness").contains("\"UP\"")
-                : READY.matcher(report).find();
+                : servers.isReady(name);
     }
 
     /** Returns a node's cluster status as JSON, or an empty string if it does not respond. */
     String report(String name) {
-        RunningProcess process = processes.get(name);
-        assertThat(ProcessHandle.of(process.pid()))
-                .as(() -> name + " has ended:\n" + process.text())
-                .hasValueSatisfying(running -> assertThat(running.isAlive()).isTrue());
-        return ask(name, "/api/v1/cluster");
+        return servers.report(name);
     }
 
     /** Sends an HTTP request to a node without a timeout, and returns the response body. */
     public String curl(String name, String path, String... options) {
-        List<String> command = new ArrayList<>(List.of(
-                "ip", "netns", "exec", hosts.get(name).namespace(), "curl", "-s", "http://127.0.0.1:8080" + path));
-        command.addAll(List.of(options));
-        return Commands.attempt(command).output();
+        return hosts.get(name).curl(HTTP_PORT, path, options);
     }
 
     /** Returns the address on which a node listens for other nodes. */
@@ -269,7 +241,7 @@ public final class ClusterNodes implements AutoCloseable {
 
     private int awaitNumber(String name, Pattern field) {
         int[] found = new int[1];
-        await(field + " at " + name).atMost(START_LIMIT).until(() -> {
+        await(field + " at " + name).atMost(ServerLauncher.LIMIT).until(() -> {
             Matcher number = field.matcher(report(name));
             if (number.find()) {
                 found[0] = Integer.parseInt(number.group(1));
@@ -292,29 +264,13 @@ public final class ClusterNodes implements AutoCloseable {
 
     /** Sends an HTTP request to a node and returns the response body, or an empty string after two seconds. */
     String ask(String name, String path, String... options) {
-        List<String> command =
-                new ArrayList<>(List.of("ip", "netns", "exec", hosts.get(name).namespace(), "curl", "-sm2"));
-        command.addAll(List.of(options));
-        command.add("http://127.0.0.1:8080" + path);
-        return Commands.attempt(command).output();
+        return curl(
+                name, path, Stream.concat(Stream.of("-m2"), Stream.of(options)).toArray(String[]::new));
     }
 
     /** Waits until a node reports a leader, and returns the leader's name. */
     public String leader() {
-        String[] found = new String[1];
-        await("a leader")
-                .atMost(START_LIMIT)
-                .pollInterval(Duration.ofMillis(100))
-                .until(() -> {
-                    for (String name : names) {
-                        Matcher leader = LEADER.matcher(report(name));
-                        if (leader.find()) {
-                            found[0] = leader.group(1);
-                        }
-                    }
-                    return found[0] != null;
-                });
-        return found[0];
+        return servers.leader();
     }
 
     public String follower() {
@@ -323,37 +279,30 @@ public final class ClusterNodes implements AutoCloseable {
 
     /** Kills a node with SIGKILL. */
     public void kill(String name) {
-        signal(name, "KILL");
-        processes.get(name).awaitEnd(Duration.ofSeconds(10));
+        servers.kill(name);
     }
 
     /** Suspends a node with SIGSTOP until {@link #thaw} is called. */
     public void freeze(String name) {
-        signal(name, "STOP");
+        servers.signal(name, "STOP");
     }
 
     public void thaw(String name) {
-        signal(name, "CONT");
+        servers.signal(name, "CONT");
     }
 
     /** Stops a node with SIGTERM, and returns its exit status. */
     public int stop(String name) {
-        signal(name, "TERM");
-        return awaitEnd(name);
+        return servers.stop(name);
     }
 
     /** Waits for a node to exit, and returns its exit status. */
     int awaitEnd(String name) {
-        return processes.get(name).awaitEnd(START_LIMIT);
+        return servers.process(name).awaitEnd(ServerLauncher.LIMIT);
     }
 
     long pid(String name) {
-        return processes.get(name).pid();
-    }
-
-    private void signal(String name, String signal) {
-        Commands.run(
-                List.of("kill", "-" + signal, Long.toString(processes.get(name).pid())));
+        return servers.process(name).pid();
     }
 
     /** Drops all packets from one node to another. The opposite direction is not affected. */
@@ -383,11 +332,12 @@ public final class ClusterNodes implements AutoCloseable {
 
     /** Returns what a node has logged since its last start. */
     public String log(String name) {
-        return processes.get(name).text();
+        return servers.log(name);
     }
 
     @Override
     public void close() throws IOException {
+        servers.close();
         networks.close();
     }
 }

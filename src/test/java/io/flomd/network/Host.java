@@ -80,6 +80,13 @@ public final class Host {
         return Commands.run(inside(command));
     }
 
+    /** Sends an HTTP request to a port of this host. Returns the response body, or an empty string if there is none. */
+    String curl(int port, String path, String... options) {
+        List<String> command = inside("curl", "-s", "http://127.0.0.1:" + port + path);
+        command.addAll(List.of(options));
+        return Commands.attempt(command).output();
+    }
+
     /** Starts a program on this host. It is killed when the {@link NetworkNamespaces} are closed. */
     public RunningProcess start(String... command) {
         RunningProcess process = RunningProcess.start(name, inside(command));

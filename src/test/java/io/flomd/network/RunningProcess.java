@@ -61,6 +61,10 @@ public final class RunningProcess implements AutoCloseable {
         }
     }
 
+    public Process process() {
+        return process;
+    }
+
     public long pid() {
         return process.pid();
     }
