@@ -88,6 +88,7 @@ final class ClusterRecovery {
             moveLogBack(directory);
         }
         directory.deleteRecoveryRequest();
+        directory.restoreLostVote();
         node.openLog(recovered);
         LOG.warn("this node, {}, continues as the only member; the new cluster ID is {}", id(), recovered.cluster());
     }

@@ -7,6 +7,7 @@ import io.flomd.raft.storage.LogFolder;
 import io.flomd.raft.storage.StartRefusedException;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -49,6 +50,9 @@ final class DataDirectory implements AutoCloseable {
     private static final List<String> ALLOWED_WITHOUT_RECORD =
             List.of(LOCK, RECOVERY_REQUEST, SINGLE_SERVER, "lost+found");
 
+    /** The space that a start needs: one preallocated log file, and as much again for the small files. */
+    private static final int START_MEBIBYTES = 2;
+
     private final Path root;
     private final FileChannel lockFile;
     private final boolean isRecoveryRequested;
@@ -64,7 +68,7 @@ final class DataDirectory implements AutoCloseable {
     /**
      * Opens or creates the directory.
      *
-     * @throws StartRefusedException if it is in use, is incomplete, or belongs to another node or program
+     * @throws StartRefusedException if it is in use, full or incomplete, or belongs to another node or program
      * @throws DamagedFileException if the log is damaged
      */
     static DataDirectory open(NodeSettings settings) throws IOException {
@@ -88,9 +92,13 @@ final class DataDirectory implements AutoCloseable {
                         + " in it");
             }
             DataDirectory directory = new DataDirectory(root, lockFile, record, isRecoveryRequested);
+            requireSpace(root);
             directory.checkLog();
             if (settings.isSingleServer() && !isRecoveryRequested) {
                 directory.requireNoOtherMembers();
+            }
+            if (!isRecoveryRequested) {
+                directory.restoreLostVote();
             }
             directory.storeId();
             return directory;
@@ -113,7 +121,28 @@ final class DataDirectory implements AutoCloseable {
         }
         file.close();
         throw new StartRefusedException("flom.cluster.data-directory = " + root
-                + ": another process is using it; each node needs its own directory");
+                + ": another process is using it; each server needs its own directory");
+    }
+
+    /**
+     * Refuses a start that would run out of space, before it changes a file. Only a write can tell, because the free
+     * space that a file system reports ignores quotas, inodes and the blocks that are reserved for root.
+     */
+    private static void requireSpace(Path root) throws StartRefusedException {
+        try (FileChannel probe = FileChannel.open(
+                root.resolve(RECORD + ".probe"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
+            ByteBuffer zeros = ByteBuffer.allocate(1 << 16);
+            while (probe.position() < (long) START_MEBIBYTES << 20) {
+                probe.write(zeros.clear());
+            }
+            probe.force(false);
+        } catch (IOException e) {
+            throw new StartRefusedException("flom.cluster.data-directory = " + root + ": cannot write the "
+                    + START_MEBIBYTES + " MiB that a start needs (" + e + "); the stored data is unchanged");
+        }
     }
 
     private static NodeRecord read(Path root, NodeSettings settings) throws IOException {
@@ -126,7 +155,7 @@ final class DataDirectory implements AutoCloseable {
                         .toList();
                 if (!others.isEmpty()) {
                     throw new StartRefusedException("flom.cluster.data-directory = " + root + ": it contains "
-                            + others + ", which flomd did not create; use an empty directory or this node's data"
+                            + others + ", which flomd did not create; use an empty directory or this server's data"
                             + " directory");
                 }
             }
@@ -138,7 +167,7 @@ final class DataDirectory implements AutoCloseable {
             throw new StartRefusedException("flom.cluster.data-directory = " + root + ": cannot read the file '"
                     + RECORD + "': " + e.getMessage());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new DamagedFileException(file, 0, "it does not identify this node: " + e.getMessage());
+            throw new DamagedFileException(file, 0, "it does not identify this server: " + e.getMessage());
         }
     }
 
@@ -159,6 +188,24 @@ final class DataDirectory implements AutoCloseable {
             new LogFolder(root.resolve(EARLIER_LOG).resolve(cluster.toString())).check();
         } else if (record.state() == NodeRecord.State.MEMBER) {
             new LogFolder(logOf(cluster)).check();
+        }
+    }
+
+    /**
+     * Repairs a log whose term and vote an earlier release has lost on a full disk.
+     *
+     * @throws DamagedFileException if they are lost and this node is not the only voter
+     */
+    void restoreLostVote() throws IOException {
+        UUID cluster = record.cluster();
+        if (cluster != null && record.state() == NodeRecord.State.MEMBER) {
+            LogFolder folder = new LogFolder(logOf(cluster));
+            if (folder.hasLostVote()) {
+                folder.restoreVote(
+                        record.id(),
+                        record.founders().stream().map(NodeAddress::name).toList(),
+                        record.lineage().recoveredTerm());
+            }
         }
     }
 

@@ -3,8 +3,10 @@ package io.flomd.raft;
 import io.flomd.cluster.ReplicatedStateMachine;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.raft.storage.SnapshotManager;
+import io.flomd.raft.workaround.DurableMetadata;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -44,6 +46,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Runnable onElected;
     private final Runnable onClosedByRatis;
 
+    private volatile @Nullable RaftStorage storage;
     private long entryBytes;
     private volatile long newestTerm;
     private volatile boolean isLeading;
@@ -75,6 +78,8 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
+        this.storage = storage;
+        DurableMetadata.install(storage, this::onWriteFailed);
         snapshots.folder.init(storage);
         restore();
         getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -140,12 +145,29 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Records the current term. Every leader begins its term with a configuration entry, so this is called for each
-     * term.
+     * Records the current term, and ensures that the configuration is stored before its entry can be purged. Every
+     * leader begins its term with a configuration entry, so this is called for each term.
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         newestTerm = term;
+        LogEntryProto entry = LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build();
+        try {
+            DurableMetadata.storeApplied(Objects.requireNonNull(storage), entry);
+        } catch (IOException e) {
+            onWriteFailed(e);
+        }
+    }
+
+    private void onWriteFailed(IOException cause) {
+        // While Ratis closes the log, it interrupts its threads, which makes their writes fail.
+        if (!isClosing) {
+            notifyLogFailed(cause, null);
+        }
     }
 
     @Override

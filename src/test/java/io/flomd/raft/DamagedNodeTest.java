@@ -112,7 +112,55 @@ class DamagedNodeTest {
 
             assertThatThrownBy(() -> nodes.start("n1"))
                     .isInstanceOf(StartRefusedException.class)
-                    .hasMessageContaining("although this node previously had a log: files are missing");
+                    .hasMessageContaining("although this server previously had a log: files are missing");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft-meta", "raft-meta.conf", "raft-meta.*"})
+    void soleVoterStartsWhenFullDiskHasEmptiedItsMetadata(String emptied) throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 1, null).startAll()) {
+            List<String> before = makeSnapshots(nodes);
+            empty("n1", emptied);
+            nodes.start("n1");
+            nodes.commit("after");
+            assertThat(nodes.log("n1").status().term()).isGreaterThan(1);
+            assertThat(nodes.journal("n1").entries())
+                    .startsWith(before.toArray(new String[0]))
+                    .endsWith("after");
+        }
+    }
+
+    @Test
+    void founderOfGrownClusterThatLostItsVoteStartsOnlyForRecovery() throws Exception {
+        try (TestNodes nodes = new TestNodes(root, 2, null)) {
+            nodes.lists.put("n1", nodes.members.subList(0, 1));
+            nodes.start("n1");
+            nodes.commit("one");
+            nodes.stop("n1");
+            nodes.lists.clear();
+            nodes.startAll();
+            nodes.add("n2");
+            nodes.stop("n2");
+            nodes.stop("n1");
+            for (String emptied : List.of("raft-meta", "raft-meta.conf")) {
+                empty("n1", emptied);
+                assertThatThrownBy(() -> nodes.start("n1"))
+                        .isInstanceOf(DamagedFileException.class)
+                        .hasMessageContaining("might vote twice");
+            }
+            nodes.requestRecovery("n1");
+            nodes.start("n1");
+            nodes.commit("two");
+            nodes.awaitEntries("n1", "one", "two");
+        }
+    }
+
+    private void empty(String node, String names) throws IOException {
+        for (Path file : LiveFolder.all(root.resolve(node))) {
+            if (file.getFileName().toString().matches(names)) {
+                Files.write(file, new byte[0]);
+            }
         }
     }
 

@@ -24,7 +24,8 @@ public final class DurableFiles {
 
     /** Writes a small file atomically: after a crash it has either its old or its new content. */
     public static void write(Path file, byte[] content) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + ".tmp");
+        // Ratis may be writing the same file, and its drafts end in ".tmp".
+        Path draft = file.resolveSibling(file.getFileName() + ".draft");
         Files.write(draft, content);
         force(draft);
         rename(draft, file);

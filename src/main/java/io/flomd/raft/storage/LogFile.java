@@ -1,5 +1,6 @@
 package io.flomd.raft.storage;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * One segment file of the Raft log, as Ratis writes it: a header, one record for each entry, and preallocated zeros.
@@ -56,6 +58,18 @@ record LogFile(Path path, long first, boolean isOpen, long end) {
             last++;
         }
         return last;
+    }
+
+    /** Returns the intact entries of the file, oldest first. */
+    List<LogEntryProto> entries() throws IOException {
+        ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(path));
+        List<LogEntryProto> entries = new ArrayList<>();
+        int at = HEADER.length();
+        for (int next = LogRecord.end(content, at); next > 0; next = LogRecord.end(content, at)) {
+            entries.add(LogEntryProto.parseDelimitedFrom(new ByteArrayInputStream(content.array(), at, next - at)));
+            at = next;
+        }
+        return entries;
     }
 
     /**

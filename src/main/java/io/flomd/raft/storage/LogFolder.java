@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -12,20 +14,26 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.SizeInBytes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The folder in which Ratis keeps the log of one cluster. Use this class only while Ratis has not opened the log. */
 public record LogFolder(Path path) {
 
-    /** The file in which Ratis stores the current term and this node's vote. */
-    private static final String METADATA = "raft-meta";
-
-    /** The file in which Ratis stores the last applied configuration. It exists once an entry has been committed. */
-    private static final String CONFIGURATION = "raft-meta.conf";
-
+    private static final Logger LOG = LoggerFactory.getLogger(LogFolder.class);
     private static final String SNAPSHOTS = "sm";
 
     private Path current() {
         return path.resolve("current");
+    }
+
+    private MetadataFile metadata() {
+        return MetadataFile.in(current());
+    }
+
+    private ConfigurationFile configuration() {
+        return ConfigurationFile.in(current());
     }
 
     /** Creates an empty log. */
@@ -47,19 +55,18 @@ public record LogFolder(Path path) {
      * @throws DamagedFileException if the log is damaged
      */
     public void check() throws IOException {
-        if (!Files.exists(current().resolve(METADATA))) {
-            throw missing(current().resolve(METADATA) + " does not exist");
+        if (!Files.exists(metadata().path())) {
+            throw missing(metadata().path() + " does not exist");
         }
-        if (Files.exists(current().resolve(CONFIGURATION)) && isEmpty()) {
+        if (Files.exists(configuration().path()) && isEmpty()) {
             throw missing(path + " has neither entries nor a snapshot");
         }
         LogRecovery.check(current());
     }
 
     private static StartRefusedException missing(String what) {
-        return new StartRefusedException(what + ", although this node previously had a log: files are missing. Copy"
-                + " the whole"
-                + " data directory again, or empty it and add this node to the cluster again");
+        return new StartRefusedException(what + ", although this server previously had a log: files are missing. Copy"
+                + " the whole data directory again");
     }
 
     private boolean isEmpty() throws IOException {
@@ -81,8 +88,7 @@ public record LogFolder(Path path) {
     public static void deleteUnused(Path parent) throws IOException {
         for (Path log : children(parent)) {
             if (!new LogFolder(log).isEmpty()) {
-                throw new StartRefusedException(log + " contains a log, although the file 'node' says that this node"
-                        + " has none:"
+                throw new StartRefusedException(log + " contains a log, although this server has never recorded one:"
                         + " files are missing or mixed up. Copy the whole data directory again, or empty it");
             }
             FileUtils.deleteFully(log);
@@ -99,20 +105,73 @@ public record LogFolder(Path path) {
         }
     }
 
-    /** Returns the highest term that this node has seen. */
+    /** Returns the highest term that this node has seen or, if that is lost, the term of its last entry. */
     public long term() throws IOException {
-        return Long.parseLong(PropertiesFile.values(Files.readAllBytes(current().resolve(METADATA)))
-                .getProperty("term", "0"));
+        OptionalLong stored = metadata().term();
+        if (stored.isPresent()) {
+            return stored.getAsLong();
+        }
+        LogEntryProto last = lastEntry(entry -> true);
+        return Math.max(last == null ? 0 : last.getTerm(), SnapshotStore.lastTerm(path.resolve(SNAPSHOTS)));
     }
 
-    /** Returns the voters of the last applied configuration. */
+    /** Whether a failed write has destroyed the stored term and vote. */
+    public boolean hasLostVote() throws IOException {
+        return metadata().term().isEmpty();
+    }
+
+    /**
+     * Replaces a lost term and vote. This is safe only for a sole voter: it has voted for nobody else, and a term
+     * without entries has had no effect.
+     *
+     * @param id the member id of this node
+     * @param founders the ids of the voters of a log that has no configuration yet
+     * @param minTerm a term that this node is known to have reached
+     * @throws DamagedFileException if there are other voters
+     */
+    public void restoreVote(String id, List<String> founders, long minTerm) throws IOException {
+        LogEntryProto latest = configuration().read();
+        LogEntryProto logged = lastEntry(LogEntryProto::hasConfigurationEntry);
+        if (latest == null || (logged != null && logged.getIndex() > latest.getIndex())) {
+            latest = logged;
+        }
+        List<String> voters = latest == null ? founders : oldAndNewVoters(latest.getConfigurationEntry());
+        if (!voters.equals(List.of(id))) {
+            throw new DamagedFileException(
+                    metadata().path(), 0, "the vote is lost, so this node might vote twice; replace the node");
+        }
+        metadata().write(Math.max(minTerm, term()), id);
+        LOG.warn(
+                "repaired {}, which a failed write had left incomplete; no data was lost",
+                metadata().path());
+    }
+
+    private static List<String> oldAndNewVoters(RaftConfigurationProto configuration) {
+        return Stream.concat(configuration.getPeersList().stream(), configuration.getOldPeersList().stream())
+                .map(peer -> peer.getId().toStringUtf8())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the voters of the last applied configuration or, if that is lost, of the last one in the log. */
     public List<RaftPeer> voters() throws IOException {
-        Path file = current().resolve(CONFIGURATION);
-        return Files.exists(file)
-                ? ProtoUtils.toRaftPeers(LogEntryProto.parseFrom(Files.readAllBytes(file))
-                        .getConfigurationEntry()
-                        .getPeersList())
-                : List.of();
+        LogEntryProto applied = configuration().read();
+        LogEntryProto entry = applied == null ? lastEntry(LogEntryProto::hasConfigurationEntry) : applied;
+        return entry == null
+                ? List.of()
+                : ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getPeersList());
+    }
+
+    private @Nullable LogEntryProto lastEntry(Predicate<LogEntryProto> matches) throws IOException {
+        List<LogFile> files = LogFile.all(current());
+        for (int i = files.size() - 1; i >= 0; i--) {
+            List<LogEntryProto> found =
+                    files.get(i).entries().stream().filter(matches).toList();
+            if (!found.isEmpty()) {
+                return found.get(found.size() - 1);
+            }
+        }
+        return null;
     }
 
     /**
@@ -126,6 +185,6 @@ public record LogFolder(Path path) {
                 .setConfigurationEntry(
                         RaftConfigurationProto.newBuilder().addAllPeers(ProtoUtils.toRaftPeerProtos(voters)))
                 .build();
-        DurableFiles.write(current().resolve(CONFIGURATION), entry.toByteArray());
+        configuration().write(entry);
     }
 }

@@ -128,7 +128,14 @@ public final class SnapshotManager implements AutoCloseable {
             LOG.warn("abandoned a snapshot and will write another one: {}", e.getMessage());
             isWriting = false;
         } catch (Throwable failure) {
-            fatalErrors.onFatalError("writing a snapshot", failure);
+            try {
+                // The draft may have taken the space that the next start needs.
+                Files.deleteIfExists(folder.draft());
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            } finally {
+                fatalErrors.onFatalError("writing a snapshot", failure);
+            }
         }
     }
 

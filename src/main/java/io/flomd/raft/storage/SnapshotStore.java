@@ -101,7 +101,7 @@ public final class SnapshotStore implements StateMachineStorage {
     @Nullable
     SingleFileSnapshotInfo open() throws IOException {
         last = null;
-        List<Path> files = newestFirst();
+        List<Path> files = newestFirst(folder);
         DamagedFileException damage = null;
         for (Path file : files) {
             try {
@@ -149,7 +149,13 @@ public final class SnapshotStore implements StateMachineStorage {
                 && entries.get(entries.size() - 1).last() >= to;
     }
 
-    private List<Path> newestFirst() throws IOException {
+    /** Returns the term of the newest snapshot in this folder, or 0 if there is none. */
+    static long lastTerm(Path folder) throws IOException {
+        List<Path> files = newestFirst(folder);
+        return files.isEmpty() ? 0 : termIndex(files.get(0)).getTerm();
+    }
+
+    private static List<Path> newestFirst(Path folder) throws IOException {
         return files(folder, ANY).stream()
                 .filter(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX
                         .matcher(file.getFileName().toString())

@@ -60,18 +60,21 @@ record FollowerConfiguration(RaftServer server) {
      * method for this.
      */
     private static void adopt(RaftServer.Division follower, LogEntryProto entry) {
-        if (!entry.hasConfigurationEntry()) {
-            return;
+        if (entry.hasConfigurationEntry()) {
+            callState(follower, "setRaftConf", LogEntryProto.class, entry);
         }
+    }
+
+    private static void callState(RaftServer.Division follower, String name, Class<?> type, Object argument) {
         try {
             Method getState = follower.getClass().getDeclaredMethod("getState");
             getState.setAccessible(true);
             Object state = getState.invoke(follower);
-            Method setRaftConf = state.getClass().getDeclaredMethod("setRaftConf", LogEntryProto.class);
-            setRaftConf.setAccessible(true);
-            setRaftConf.invoke(state, entry);
+            Method method = state.getClass().getDeclaredMethod(name, type);
+            method.setAccessible(true);
+            method.invoke(state, argument);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Ratis did not accept the configuration at index " + entry.getIndex(), e);
+            throw new IllegalStateException("Ratis did not accept the call " + name + "(" + argument + ")", e);
         }
     }
 
@@ -84,8 +87,8 @@ record FollowerConfiguration(RaftServer server) {
     }
 
     /**
-     * Passes a snapshot chunk to Ratis. If the configuration in the request is outdated, it is removed from the request
-     * first.
+     * Passes a snapshot chunk to Ratis, and adopts the configuration in the request unless it is outdated. Ratis would
+     * store the configuration after the snapshot and ignore a failure, although the log no longer has its entry.
      */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division follower = division(request.getServerRequest());
@@ -95,12 +98,18 @@ record FollowerConfiguration(RaftServer server) {
                         >= request.getSnapshotChunk().getTermIndex().getIndex()
                 && follower.getRaftConf().getLogEntryIndex()
                         > request.getLastRaftConfigurationLogEntryProto().getIndex();
-        return server.installSnapshot(
-                isFromFormerLeader || isOvertaken
-                        ? request.toBuilder()
-                                .clearLastRaftConfigurationLogEntryProto()
-                                .build()
-                        : request);
+        boolean adopts = request.hasLastRaftConfigurationLogEntryProto() && !isFromFormerLeader && !isOvertaken;
+        LogEntryProto configuration = request.getLastRaftConfigurationLogEntryProto();
+        if (adopts) {
+            DurableMetadata.storeReceived(follower.getRaftStorage(), configuration);
+        }
+        InstallSnapshotReplyProto reply = server.installSnapshot(
+                request.toBuilder().clearLastRaftConfigurationLogEntryProto().build());
+        if (adopts) {
+            callState(follower, "truncate", long.class, configuration.getIndex());
+            adopt(follower, configuration);
+        }
+        return reply;
     }
 
     private RaftServer.Division division(RaftRpcRequestProto header) throws IOException {

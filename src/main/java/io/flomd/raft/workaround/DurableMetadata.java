@@ -1,0 +1,91 @@
+package io.flomd.raft.workaround;
+
+import io.flomd.raft.storage.ConfigurationFile;
+import io.flomd.raft.storage.MetadataFile;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+
+/**
+ * Stores the term, the vote and the configuration so that a failed write loses none of them. Ratis 3.3.0 writes a
+ * temporary file, but renames it even if the write has failed, and never syncs the rename. After such a failure, a
+ * candidate holds no more elections, and a lost configuration is only logged. Thread-safe.
+ */
+public final class DurableMetadata implements RaftStorageMetadataFile {
+    private final MetadataFile file;
+    private final Consumer<IOException> onFailure;
+    private volatile RaftStorageMetadata stored;
+
+    private DurableMetadata(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
+        this.file = MetadataFile.in(folder(storage));
+        this.onFailure = onFailure;
+        this.stored = storage.getMetadataFile().getMetadata();
+    }
+
+    /**
+     * Makes Ratis store its term and vote through this class. Ratis has no public method for this.
+     *
+     * @param onFailure called if a write fails, before Ratis learns of it
+     */
+    @SuppressWarnings("unchecked") // Ratis uses the referenced object only through its interface
+    public static void install(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
+        ((AtomicReference<RaftStorageMetadataFile>) field(field(storage, "metaFile"), "ref"))
+                .set(new DurableMetadata(storage, onFailure));
+    }
+
+    private static Object field(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Ratis stores its term in an unknown way", e);
+        }
+    }
+
+    /** Stores a configuration that Ratis has applied, unless the disk already has that one or a later one. */
+    public static void storeApplied(RaftStorage storage, LogEntryProto configuration) throws IOException {
+        ConfigurationFile file = ConfigurationFile.in(folder(storage));
+        synchronized (storage) {
+            LogEntryProto found = file.read();
+            if (found == null || found.getIndex() < configuration.getIndex()) {
+                file.write(configuration);
+            }
+        }
+    }
+
+    /** Stores the configuration that the leader has sent with a snapshot. */
+    static void storeReceived(RaftStorage storage, LogEntryProto configuration) throws IOException {
+        synchronized (storage) {
+            ConfigurationFile.in(folder(storage)).write(configuration);
+        }
+    }
+
+    private static Path folder(RaftStorage storage) {
+        return storage.getStorageDir().getCurrentDir().toPath();
+    }
+
+    @Override
+    public RaftStorageMetadata getMetadata() {
+        return stored;
+    }
+
+    @Override
+    public synchronized void persist(RaftStorageMetadata next) throws IOException {
+        if (!next.equals(stored)) {
+            try {
+                file.write(next.getTerm(), next.getVotedFor().toString());
+            } catch (IOException e) {
+                onFailure.accept(e);
+                throw e;
+            }
+            stored = next;
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.flomd.raft.workaround;
+
+import static io.flomd.raft.workaround.PlainRatis.fixed;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.AtomicFileOutputStream;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@link DurableMetadata}, and fails when Ratis no longer needs it. */
+class DurableMetadataTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void unpatchedRatisReplacesFileAfterFailedWrite() throws IOException {
+        Path file = Files.writeString(folder.resolve("raft-meta"), "term=1");
+        try (AtomicFileOutputStream out = new AtomicFileOutputStream(file.toFile())) {
+            assertThatThrownBy(() -> out.write(new byte[0], 0, 1)).isInstanceOf(IndexOutOfBoundsException.class);
+        }
+
+        assertThat(file)
+                .as(fixed("keeps a file that it cannot replace", "DurableMetadata"))
+                .isEmptyFile();
+    }
+
+    @Test
+    void reportsFailedWriteAndKeepsEarlierVoteInFormatOfRatis() throws IOException {
+        RaftStorageMetadata vote = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("n2@5f0c6c527f0a4a52"));
+        RaftStorageMetadata next = RaftStorageMetadata.valueOf(8, null);
+        List<IOException> failures = new ArrayList<>();
+        try (RaftStorage storage = open()) {
+            DurableMetadata.install(storage, failures::add);
+            storage.getMetadataFile().persist(vote);
+            Files.createDirectory(folder.resolve("current/raft-meta.draft"));
+
+            assertThatThrownBy(() -> storage.getMetadataFile().persist(next)).isIn(failures);
+        }
+        try (RaftStorage unpatched = open()) {
+            assertThat(unpatched.getMetadataFile().getMetadata()).isEqualTo(vote);
+        }
+    }
+
+    private RaftStorage open() throws IOException {
+        RaftStorage storage = RaftStorage.newBuilder()
+                .setDirectory(folder.toFile())
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+                .build();
+        storage.initialize();
+        return storage;
+    }
+}
