@@ -1,4 +1,4 @@
-"""Checks that a crashed holder frees its lock early, and that a live one never does. Needs root."""
+"""Checks that a crashed holder frees its lock early only with crash detection, and a live one never. Needs root."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ class Site(contextlib.ExitStack):
         self._processes[node].wait()
         self._processes[node] = self._start(node)
 
-    def variables(self, relays: dict[int, Relay] | None = None) -> dict[str, str]:
+    def variables(self, relays: dict[int, Relay] | None = None, detection: bool = True) -> dict[str, str]:
         def addresses(first: int) -> list[str]:
             return [f"localhost:{relays[first + node].port if relays else first + node}" for node in self.nodes]
 
@@ -87,11 +87,13 @@ class Site(contextlib.ExitStack):
             "FLOM_URL": ",".join(f"{self.scheme}://{address}" for address in addresses(8080)),
             "FLOM_TOKEN": Path("token").read_text(),
             **(secured if self.tls else {}),
+            **({"FLOM_CLIENT_CRASHDETECTION": "true"} if detection else {}),
         }
 
 
-def check_handover(site: Site, way: str) -> None:
-    holders = [Job(kind, site.variables()) for kind in KINDS]
+def handover_gaps(site: Site, way: str, detection: bool) -> list[float]:
+    """End a holder of each kind, and return the seconds until their successors started."""
+    holders = [Job(kind, site.variables(detection=detection)) for kind in KINDS]
     for holder in holders:
         holder.await_start()
     successors = [Job("python", site.variables(), holder.name) for holder in holders]
@@ -106,8 +108,8 @@ def check_handover(site: Site, way: str) -> None:
         successor.await_start()
         successor.finish()
         gaps[holder.kind] = round(successor.steps()[0] - holder.steps()[-1], 2)
-    print(f"{len(site.nodes)} node(s), {site.scheme}, {way}: seconds between the jobs: {gaps}", flush=True)
-    assert all(0.9 < gap < EARLIEST_EXPIRY for gap in gaps.values())
+    print(f"{len(site.nodes)} node(s), {site.scheme}, {way}, {detection=}: seconds between jobs: {gaps}", flush=True)
+    return list(gaps.values())
 
 
 def check_cuts(site: Site, cuts: int, chance: random.Random) -> None:
@@ -162,7 +164,8 @@ def main() -> None:
     for nodes, tls in ((1, False), (1, True), (3, False), (3, True)) if arguments.full else ((1, True),):
         with Site(nodes, tls) as site:
             for way in ("SIGKILL", "SIGTERM", "exit"):
-                check_handover(site, way)
+                assert all(0.9 < gap < EARLIEST_EXPIRY for gap in handover_gaps(site, way, detection=True))
+            assert all(gap > EARLIEST_EXPIRY for gap in handover_gaps(site, "SIGTERM", detection=False))
             crashes = site.total('flom_leases_ended_total.*"crashed"}')
             assert crashes == 3 * len(KINDS), crashes
             check_cuts(site, (100 if nodes == 1 else 400) if arguments.full else 30, chance)

@@ -12,8 +12,9 @@ export interface ClientOptions {
   /** How others see this client. Defaults to `user@host program[pid]`. */
   name?: string;
   /**
-   * Whether the server frees the locks a second after this process has ended, which is the default. Turn it off if
-   * child processes continue the work, or if a proxy preserves the client's address and port.
+   * Whether the server frees the locks a second after this process has ended, instead of when the lease expires. The
+   * default is false. Turn it on only if no child process or database statement can outlive the process, and no proxy
+   * preserves the client's address and port.
    */
   crashDetection?: boolean;
 }

@@ -42,7 +42,7 @@ class Client {
       ttlMs = 30_000,
       timeoutMs = 10_000,
       name,
-      crashDetection = true,
+      crashDetection = false,
       ...unknown
     } = options;
     rejectUnknown(unknown);

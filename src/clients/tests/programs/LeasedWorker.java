@@ -12,11 +12,13 @@ import java.time.Duration;
 public final class LeasedWorker {
     public static void main(String[] args) throws IOException, InterruptedException {
         String authority = System.getenv("FLOM_CA_FILE");
-        ClientSettings settings = ClientSettings.builder(ServerAddress.tcp(args[0], 28015))
+        ClientSettings.Builder settings = ClientSettings.builder(ServerAddress.tcp(args[0], 28015))
                 .lease(Duration.ofSeconds(30))
-                .clientToken(authority == null ? null : ClientToken.of(Path.of(authority), System.getenv("FLOM_TOKEN")))
-                .build();
-        try (FlomClient client = new FlomClient(settings);
+                .clientToken(authority == null ? null : ClientToken.of(Path.of(authority), System.getenv("FLOM_TOKEN")));
+        if (Boolean.parseBoolean(System.getenv("FLOM_CLIENT_CRASHDETECTION"))) {
+            settings.crashDetection(true);
+        }
+        try (FlomClient client = new FlomClient(settings.build());
                 HeldLock lock = client.acquire(LockRequest.ofText(args[1]))) {
             Worker.work(Path.of(args[2]), lock.token().orElseThrow(), lock::isHeld);
         }

@@ -29,8 +29,9 @@ class Client:
         ttl: Seconds after which the server frees the locks of a client that has fallen silent.
         timeout: Seconds for which a request is repeated if no server answers.
         name: How others see this client. Defaults to ``user@host program[pid]``.
-        crash_detection: Whether the server frees the locks a second after this process has ended. Turn it off if child
-            processes continue the work, or if a proxy preserves the client's address and port.
+        crash_detection: Whether the server frees the locks a second after this process has ended, instead of when the
+            lease expires. Turn it on only if no child process or database statement can outlive the process, and no
+            proxy preserves the client's address and port.
     """
 
     def __init__(
@@ -42,7 +43,7 @@ class Client:
         ttl: float = 30,
         timeout: float = 10,
         name: str | None = None,
-        crash_detection: bool = True,
+        crash_detection: bool = False,
     ) -> None:
         if not (0 < ttl < math.inf and timeout > 0):
             raise ValueError(f"ttl and timeout must be positive numbers of seconds, not {ttl!r} and {timeout!r}")

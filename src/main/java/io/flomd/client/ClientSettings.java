@@ -85,7 +85,7 @@ public record ClientSettings(
         }
     }
 
-    /** Creates settings with {@linkplain Builder#crashDetection crash detection}. Prefer {@link #builder}. */
+    /** Creates settings without {@linkplain Builder#crashDetection crash detection}. Prefer {@link #builder}. */
     public ClientSettings(
             ServerAddress server,
             @Nullable String networkInterface,
@@ -128,7 +128,7 @@ public record ClientSettings(
                 process,
                 task,
                 tryTimeout,
-                true,
+                false,
                 null);
     }
 
@@ -280,7 +280,7 @@ public record ClientSettings(
         private Duration answerTimeout = Duration.ofSeconds(30);
         private Duration closeTimeout = Duration.ofSeconds(1);
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
-        private boolean crashDetection = true;
+        private boolean crashDetection;
         private @Nullable ClientToken clientToken;
         private int maxLocksPerConnection = MAX_LOCKS_PER_CONNECTION;
         private @Nullable String peerId = MachineId.read();
@@ -399,7 +399,7 @@ public record ClientSettings(
          *
          * <p>If no server hears from this client for the given time, the servers release its locks. The client reports
          * them as lost earlier, after four fifths of that time. The locks of a killed process also remain held until
-         * its lease expires.
+         * its lease expires, unless {@link #crashDetection} is on.
          *
          * <p>Leases need flomd 0.3 or later; with other servers, {@link FlomClient#acquire} fails. The default is null,
          * which means no lease.
@@ -428,9 +428,11 @@ public record ClientSettings(
         }
 
         /**
-         * Sets whether the server ends the {@linkplain #lease lease} about a second after this process has ended, which
-         * is the default. Turn this off if child processes continue the work, or if a proxy preserves the client's
-         * address and port.
+         * Sets whether the server ends the {@linkplain #lease lease} about a second after this process has ended. By
+         * default, the locks stay held until the lease expires.
+         *
+         * <p>Turn this on only if the work ends with the process. A child process or a running database statement would
+         * overlap with the next holder. Leave it off if a proxy preserves the client's address and port.
          */
         public Builder crashDetection(boolean enabled) {
             crashDetection = enabled;

@@ -36,7 +36,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param tokenFile File with the token. It is read for each new connection.
  * @param caFile PEM file with the certificate authorities to trust when a token is used. The default is the trust store
  *     of the JVM.
- * @param crashDetection Whether the server frees the locks a second after this process has ended.
+ * @param crashDetection Whether the server frees the locks a second after this process has ended. Turn this on
+ *     only if no child process or database statement can outlive the process.
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,
@@ -64,7 +65,7 @@ public record FlomClientProperties(
         @DefaultValue("") String token,
         @DefaultValue("") String tokenFile,
         @DefaultValue("") String caFile,
-        @DefaultValue("true") boolean crashDetection) {
+        @DefaultValue("false") boolean crashDetection) {
     static final String PREFIX = "flom.client";
 
     private static final String MULTICAST = "multicast:";
@@ -80,7 +81,7 @@ public record FlomClientProperties(
         }
     }
 
-    /** Creates properties without a token, and with crash detection. */
+    /** Creates properties without a token and without crash detection. */
     public FlomClientProperties(
             String server,
             Duration lease,
@@ -108,7 +109,7 @@ public record FlomClientProperties(
                 "",
                 "",
                 "",
-                true);
+                false);
     }
 
     /**

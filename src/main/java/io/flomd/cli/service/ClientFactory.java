@@ -66,8 +66,6 @@ public record ClientFactory(CommandSettings settings, CommandContext context, lo
                 // election.
                 .tryTimeout(TRY_TIMEOUT)
                 .heartbeat(Duration.ofMillis(settings.heartbeatMillis))
-                // The command can outlive this process.
-                .crashDetection(false)
                 .lease(settings.leaseMillis == 0 ? null : Duration.ofMillis(settings.leaseMillis))
                 .tls(settings.tls())
                 .clientToken(settings.clientToken())

@@ -65,11 +65,11 @@ enum Library {
         return ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port));
     }
 
-    /** Uses a lease as the Spring Boot starter does, and waits for each release. */
+    /** Uses a lease as the Spring Boot starter does with crash detection, and waits for each release. */
     private static NamedLock.Source flomdWithLease(int port) {
         ConfirmedReleases releases = new ConfirmedReleases();
-        FlomClient client =
-                new FlomClient(settings(port).lease(Duration.ofSeconds(30)).build(), releases);
+        FlomClient client = new FlomClient(
+                settings(port).lease(Duration.ofSeconds(30)).crashDetection(true).build(), releases);
         return name -> releases.of(client.lock(name));
     }
 
