@@ -27,7 +27,8 @@ final class CommandReplicator {
     private final AtomicInteger calls = new AtomicInteger();
 
     final PendingCommands pending = new PendingCommands();
-    final EntryBatcher batcher = new EntryBatcher();
+    final EntryBatcher batcher;
+    private final TermClock termClock;
     private final SnapshotWriter out = new SnapshotWriter();
     private TermStart termStart;
     /** Whether pending commands should be sent as soon as possible. */
@@ -44,7 +45,7 @@ final class CommandReplicator {
 
     /**
      * @param termStart settings for a new term of this node
-     * @param resendMicros time after which commands without a result are sent again
+     * @param resendMicros time after which commands without a result are sent again, and the log counts as paused
      */
     CommandReplicator(
             ReplicatedLog log,
@@ -57,6 +58,8 @@ final class CommandReplicator {
         this.termStart = termStart;
         this.resendMicros = resendMicros;
         this.fatalErrors = fatalErrors;
+        this.termClock = new TermClock(resendMicros, log::isSoleVoter);
+        this.batcher = new EntryBatcher(termClock);
     }
 
     synchronized void setTermStart(TermStart start) {
@@ -195,6 +198,11 @@ final class CommandReplicator {
         pending.onApplied(lastCommand, clock.monotonicMicros());
     }
 
+    /** Tells the {@link TermClock} that an entry has been applied, or that none is expected. */
+    synchronized void onProgress() {
+        termClock.onProgress(clock.monotonicMicros());
+    }
+
     synchronized boolean isLeader() {
         return batcher.isLeader();
     }
@@ -204,7 +212,7 @@ final class CommandReplicator {
      * been applied yet, the result is negative.
      */
     synchronized long elapsedMicros() {
-        return batcher.isStarted() ? batcher.elapsedMicros(clock.monotonicMicros()) : Long.MIN_VALUE / 2;
+        return batcher.isStarted() ? termClock.elapsedMicros(clock.monotonicMicros()) : Long.MIN_VALUE / 2;
     }
 
     /** Receives a message from a node that believes this node to be the leader. */

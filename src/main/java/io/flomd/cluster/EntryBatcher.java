@@ -21,13 +21,17 @@ final class EntryBatcher {
     private static final byte[] NOTHING = {};
 
     private final Deque<byte[]> messages = new ArrayDeque<>();
+    private final TermClock clock;
     private byte[] expirations = NOTHING;
     private long waitingBytes;
     private boolean isLeader;
     private long term;
-    private long zeroMicros;
     private boolean started;
     private long recoveredTerm;
+
+    EntryBatcher(TermClock clock) {
+        this.clock = clock;
+    }
 
     /** @param recovered see {@link ReplicatedLog#recoveredTerm} */
     void begin(long newTerm, long monotonicMicros, long recovered) {
@@ -35,7 +39,7 @@ final class EntryBatcher {
         recoveredTerm = recovered;
         isLeader = true;
         term = newTerm;
-        zeroMicros = monotonicMicros;
+        clock.begin(monotonicMicros);
     }
 
     /** Ends this node's term and drops the queued messages, which their senders will resend to the next leader. */
@@ -49,10 +53,6 @@ final class EntryBatcher {
 
     boolean isLeader() {
         return isLeader;
-    }
-
-    long elapsedMicros(long monotonicMicros) {
-        return monotonicMicros - zeroMicros;
     }
 
     /**
@@ -93,7 +93,7 @@ final class EntryBatcher {
      * the recovery operation.
      */
     void write(SnapshotWriter out, long monotonicMicros, long wallMicros, TermStart start, PendingCommands own) {
-        long elapsedMicros = elapsedMicros(monotonicMicros);
+        long elapsedMicros = clock.elapsedMicros(monotonicMicros);
         EntryCodec.writeHead(
                 out, new Head(EntryCodec.VERSION, term, wallMicros, elapsedMicros, started ? null : start));
         if (started) {

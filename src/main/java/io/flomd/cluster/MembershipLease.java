@@ -3,6 +3,7 @@ package io.flomd.cluster;
 import io.flomd.engine.SlewingClock;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 
 /**
  * The period in which this node may assume that its clients still hold their locks. It keeps a partitioned or frozen
@@ -21,6 +22,9 @@ import java.util.Deque;
  *
  * <p>Note that "not expired" is weaker than "confirmed". A node keeps its sessions until {@link #isExpired}, but may
  * deliver effects only while {@link #isConfirmed}. {@link Quiescence} uses that gap on purpose, through {@link #pause}.
+ *
+ * <p>The lease of a {@linkplain ReplicatedLog#isSoleVoter sole voter} is always confirmed, because no other node can
+ * release its locks. Its heartbeats continue, and decide again from the moment at which a second voter is in its log.
  *
  * <p>Changes require the engine's lock. Any thread may read.
  */
@@ -42,6 +46,7 @@ final class MembershipLease {
     private static final Confirmation NONE = new Confirmation(Long.MIN_VALUE / 2, 0, 0, Long.MIN_VALUE / 2);
 
     private final SlewingClock clock;
+    private final BooleanSupplier isSoleVoter;
     /** The last confirmed heartbeat and all later ones, oldest first. */
     private final Deque<Heartbeat> heartbeats = new ArrayDeque<>();
 
@@ -55,8 +60,9 @@ final class MembershipLease {
      */
     private record Confirmation(long endMicros, long wallOffsetMicros, long toleranceMicros, long pausedUntilMicros) {}
 
-    MembershipLease(SlewingClock clock) {
+    MembershipLease(SlewingClock clock, BooleanSupplier isSoleVoter) {
         this.clock = clock;
+        this.isSoleVoter = isSoleVoter;
     }
 
     /**
@@ -111,17 +117,21 @@ final class MembershipLease {
     }
 
     boolean isExpired() {
-        return remainingMicros() == 0;
+        return remainingMicros() == 0 && !isSoleVoter.getAsBoolean();
     }
 
-    /** Whether the lease is valid, and the host has not been suspended since the last confirmed heartbeat. */
     boolean isConfirmed() {
+        return isRenewed() || isSoleVoter.getAsBoolean();
+    }
+
+    /** Whether a recent heartbeat has been applied, and the host has not been suspended since it was sent. */
+    boolean isRenewed() {
         Confirmation last = confirmation;
         return clock.monotonicMicros() < last.endMicros
                 && Math.abs(clock.wallOffsetMicros() - last.wallOffsetMicros) <= last.toleranceMicros;
     }
 
-    /** Returns the remaining time, or 0 if the lease has expired. */
+    /** Returns the time for which the last heartbeat or pause still covers this node, which is never negative. */
     long remainingMicros() {
         Confirmation last = confirmation;
         return Math.max(0, Math.max(last.endMicros, last.pausedUntilMicros) - clock.monotonicMicros());

@@ -95,7 +95,7 @@ final class Quiescence {
             isQuiescent = false;
         } else if (isQuiescent) {
             isQuiescent = nowMicros - quiescentSinceMicros < LEASES_PER_PROBE * leaseMicros;
-        } else if (nowMicros - idleSinceMicros >= leaseMicros && lease.isConfirmed()) {
+        } else if (nowMicros - idleSinceMicros >= leaseMicros && lease.isRenewed()) {
             quiescentSinceMicros = nowMicros;
             isQuiescent = true;
         }

@@ -42,6 +42,13 @@ public interface ReplicatedLog extends AutoCloseable {
     LogStatus status();
 
     /**
+     * Whether this node is the only voter, both in the last configuration that it has applied and in the last one in
+     * its log. No other node can then be the leader, and this node has applied all entries of other leaders. The answer
+     * does not depend on whether this node leads at the moment. The caller may hold any lock.
+     */
+    boolean isSoleVoter();
+
+    /**
      * Returns the last term before the cluster was recovered from a single node's disk, or 0 if it was never recovered.
      * Entries that were committed before the recovery may be missing from the log.
      */

@@ -288,7 +288,7 @@ class ListenerConfiguration {
         if (cluster == null || (table != null && table.kind() == TableIdentity.Kind.SINGLE)) {
             return server.address();
         }
-        return cluster.engine().status().isReady() ? server.accepting() : null;
+        return cluster.engine().acceptsClients() ? server.accepting() : null;
     }
 
     /** Logs and counts denied requests, by rule. Thread-safe. */

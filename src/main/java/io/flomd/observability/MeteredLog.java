@@ -68,6 +68,11 @@ public final class MeteredLog implements ReplicatedLog {
     }
 
     @Override
+    public boolean isSoleVoter() {
+        return log.isSoleVoter();
+    }
+
+    @Override
     public long recoveredTerm() {
         return log.recoveredTerm();
     }

@@ -334,6 +334,12 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                         .toList());
     }
 
+    @Override
+    public boolean isSoleVoter() {
+        Running current = running;
+        return current != null && current.node.isSoleVoter();
+    }
+
     private Stream<LogStatus.Member> members(
             Running current, RaftServer.Division division, RaftPeerRole role, boolean votes) {
         return division.getRaftConf().getCurrentPeers(role).stream()

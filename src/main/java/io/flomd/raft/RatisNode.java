@@ -34,6 +34,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -233,6 +234,18 @@ final class RatisNode implements AutoCloseable {
     boolean isVoter() {
         RaftServer.Division current = division;
         return current != null && current.getRaftConf().getPeer(current.getId()) != null;
+    }
+
+    /** Implements {@link io.flomd.cluster.ReplicatedLog#isSoleVoter}. */
+    boolean isSoleVoter() {
+        RaftServer.Division current = division;
+        if (current == null || !machine.hasAppliedSoleVoter()) {
+            return false;
+        }
+        RaftConfiguration latest = current.getRaftConf();
+        return latest.getPreviousPeers().isEmpty()
+                && latest.getCurrentPeers().size() == 1
+                && latest.getPeer(current.getId()) != null;
     }
 
     /** Returns the last entry on this node's disk, or null if there is none. */

@@ -50,6 +50,10 @@ final class RatisSettings {
         RaftServerConfigKeys.setStorageDir(settings, List.of(log.toFile()));
         network(settings, node);
         time(settings, node.electionTimeout().toMillis());
+        if (node.isSingleServer()) {
+            // Ratis steps down after its process has paused for this long, but a single server has no successor.
+            RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(settings, NEVER);
+        }
         safety(settings);
         memory(settings, node.snapshotBytes(), cacheBytes(Runtime.getRuntime().maxMemory()));
         snapshots(settings);

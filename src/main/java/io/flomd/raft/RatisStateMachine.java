@@ -49,6 +49,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private volatile @Nullable RaftStorage storage;
     private long entryBytes;
     private volatile long newestTerm;
+    private volatile boolean hasAppliedSoleVoter;
     private volatile boolean isLeading;
     private volatile boolean isClosing;
 
@@ -145,12 +146,15 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Records the current term, and ensures that the configuration is stored before its entry can be purged. Every
+     * Records the current term and voters, and ensures that the configuration is stored before its entry can be purged. Every
      * leader begins its term with a configuration entry, so this is called for each term.
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         newestTerm = term;
+        hasAppliedSoleVoter = configuration.getOldPeersCount() == 0
+                && configuration.getPeersCount() == 1
+                && configuration.getPeers(0).getId().equals(getId().toByteString());
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
@@ -168,6 +172,11 @@ final class RatisStateMachine extends BaseStateMachine {
         if (!isClosing) {
             notifyLogFailed(cause, null);
         }
+    }
+
+    /** Whether this node is the only voter in the last configuration that it has applied. */
+    boolean hasAppliedSoleVoter() {
+        return hasAppliedSoleVoter;
     }
 
     @Override

@@ -17,8 +17,8 @@ class MembershipLeaseTest {
     /** How far the wall clock has jumped, because the host was suspended or the clock was set. */
     private long jumpMicros;
 
-    private final MembershipLease lease =
-            new MembershipLease(new SlewingClock(() -> monotonicMicros + jumpMicros, () -> monotonicMicros * 1_000));
+    private final MembershipLease lease = new MembershipLease(
+            new SlewingClock(() -> monotonicMicros + jumpMicros, () -> monotonicMicros * 1_000), () -> false);
 
     @Test
     void nodeTreatsItsLeaseAsExpiredAfter80PercentOfLeaseTime() {

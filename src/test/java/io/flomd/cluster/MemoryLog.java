@@ -104,6 +104,12 @@ public class MemoryLog implements ReplicatedLog {
         return new LogStatus(LogStatus.Role.LEADER, term, "n1", entries.size(), entries.size(), List.of());
     }
 
+    /** Returns false, so that a paused log stands for unreachable nodes. */
+    @Override
+    public boolean isSoleVoter() {
+        return false;
+    }
+
     @Override
     public int maxEntryBytes() {
         return Integer.MAX_VALUE;

@@ -65,6 +65,8 @@ final class ClusterSimulation implements Servers, LogWitness {
     private int maxHoldMicros = MAX_HOLD_MICROS;
     private boolean reconfigures;
     private boolean upgrades;
+    private boolean changesVoters;
+    private int soleVictims;
     private boolean hasWrongClock;
     private String clientsAre = "client";
 
@@ -112,6 +114,30 @@ final class ClusterSimulation implements Servers, LogWitness {
     ClusterSimulation replaceNodes() {
         scheduler.after(2_000_000 + random.nextInt(8_000_000), this::replaceOne);
         return this;
+    }
+
+    /** Makes the cluster shrink to one voter and grow again, repeatedly. Disks pause instead of being lost. */
+    ClusterSimulation changeVoters() {
+        changesVoters = true;
+        changeVotersTowards(1);
+        return this;
+    }
+
+    private void changeVotersTowards(int wanted) {
+        for (int node = 0; node < nodes.length; node++) {
+            RaftNode log = logs[node];
+            nodes[node].time.arrive(0, () -> log.changeVotersTowards(wanted));
+        }
+        int opposite = wanted == 1 ? nodes.length : 1;
+        int next = random.nextInt(15) == 0 ? opposite : wanted;
+        if (scheduler.nowMicros() < FAULTS_END_MICROS) {
+            scheduler.after(random.nextInt(1_000_000), () -> changeVotersTowards(next));
+        }
+    }
+
+    /** Returns the number of faults that hit a sole voter. */
+    int soleVictims() {
+        return soleVictims;
     }
 
     private void replaceOne() {
@@ -358,6 +384,9 @@ final class ClusterSimulation implements Servers, LogWitness {
         if (nodes[node].isQuiescent()) {
             quiescentVictims++;
         }
+        if (logs[node].isSoleVoter()) {
+            soleVictims++;
+        }
         switch (random.nextInt(all ? 11 : 7)) {
             case 0 -> freeze(node);
             case 1 -> sleep(node);
@@ -365,7 +394,13 @@ final class ClusterSimulation implements Servers, LogWitness {
             case 3 -> cutOff(node, true, true);
             case 4 -> cutOff(node, true, false);
             case 5 -> cutOff(node, false, true);
-            case 6 -> loseDisk(node);
+            case 6 -> {
+                if (changesVoters) {
+                    logs[node].pauseDisk(random.nextInt(10_000_000 / pace));
+                } else {
+                    loseDisk(node);
+                }
+            }
             case 7 -> bridge();
             case 8 -> nodes[node].time.setWall((random.nextInt(7_200) - 3_600) * 1_000_000L);
             case 9 -> nodes[node].cutOne();

@@ -6,13 +6,21 @@ import java.util.List;
 /** The persistent state of a simulated Raft node, which survives restarts. */
 final class RaftDisk {
     private static final int MAX_KEPT = 20;
+    private static final int ALL = Integer.MAX_VALUE;
 
     /** A log entry. The entry with which a leader starts its term has no bytes. */
     static final class Entry {
         private final long term;
         private final byte[] bytes;
+        private final int voters;
 
         Entry(long term, byte[] bytes) {
+            this(term, bytes, ALL);
+        }
+
+        /** @param voters how many nodes vote from this entry on, counted from the first node */
+        Entry(long term, byte[] bytes, int voters) {
+            this.voters = voters;
             this.term = term;
             this.bytes = bytes;
         }
@@ -31,19 +39,21 @@ final class RaftDisk {
      *
      * @param index the index of the last entry in the snapshot
      * @param term the term of that entry
+     * @param voters the number of voters at that entry
      */
-    record Snapshot(long index, long term, List<byte[]> segments) {}
+    record Snapshot(long index, long term, int voters, List<byte[]> segments) {}
 
     long term;
     /** The node that this node voted for in the current term, or -1. */
     int vote = -1;
 
-    Snapshot snapshot = new Snapshot(0, 0, List.of());
+    Snapshot snapshot = new Snapshot(0, 0, ALL, List.of());
     private final List<Entry> entries = new ArrayList<>();
     /** The index of the last purged entry. */
     private long base;
 
     private long baseTerm;
+    private int baseVoters = ALL;
 
     long base() {
         return base;
@@ -55,6 +65,10 @@ final class RaftDisk {
 
     long termAt(long index) {
         return index == base ? baseTerm : entry(index).term;
+    }
+
+    int votersAt(long index) {
+        return index == base ? baseVoters : entry(index).voters;
     }
 
     Entry entry(long index) {
@@ -82,6 +96,7 @@ final class RaftDisk {
         snapshot = taken;
         long newBase = Math.max(base, taken.index - entriesKept % MAX_KEPT);
         baseTerm = termAt(newBase);
+        baseVoters = votersAt(newBase);
         entries.subList(0, (int) (newBase - base)).clear();
         base = newBase;
     }
@@ -92,5 +107,6 @@ final class RaftDisk {
         entries.clear();
         base = installed.index;
         baseTerm = installed.term;
+        baseVoters = installed.voters;
     }
 }

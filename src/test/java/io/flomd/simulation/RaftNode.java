@@ -54,6 +54,7 @@ final class RaftNode implements ReplicatedLog {
 
     private final Map<Long, CompletableFuture<Void>> proposals = new TreeMap<>();
     private boolean closed;
+    private long diskResumesMicros;
     /** The action that runs when this node wins an election. */
     Consumer<RaftNode> onElected = RaftNode::lead;
     /** The mean number of ticks between snapshots, and the limit on the older entries that a snapshot leaves. */
@@ -109,7 +110,40 @@ final class RaftNode implements ReplicatedLog {
     }
 
     private boolean isMajority(int count) {
-        return count > nodes.length / 2;
+        return count > voters() / 2;
+    }
+
+    /** Returns how many nodes vote, counted from the first. The others only receive the log. */
+    int voters() {
+        return votersAt(disk.last());
+    }
+
+    private int votersAt(long index) {
+        return Math.min(nodes.length, disk.votersAt(index));
+    }
+
+    /** Adds or removes one voter on the way to this number, if this node leads and no change is pending. */
+    void changeVotersTowards(int wanted) {
+        if (closed || !isReady() || voters() != votersAt(committed) || voters() == wanted) {
+            return;
+        }
+        int count = voters() + Integer.signum(wanted - voters());
+        if (id >= count) {
+            handOver();
+        } else {
+            disk.append(new Entry(disk.term, OWN, count));
+            replicate();
+        }
+    }
+
+    @Override
+    public boolean isSoleVoter() {
+        return !closed && id == 0 && votersAt(applied) == 1 && votersAt(disk.last()) == 1;
+    }
+
+    /** Keeps this node from committing entries for a while, like a leader whose disk hangs. */
+    void pauseDisk(long micros) {
+        diskResumesMicros = now() + micros;
     }
 
     @Override
@@ -134,7 +168,7 @@ final class RaftNode implements ReplicatedLog {
         }
         if (leads()) {
             int reached = 1;
-            for (int node = 0; node < nodes.length; node++) {
+            for (int node = 0; node < voters(); node++) {
                 reached += node != id && now() - votedMicros[node] < 2 * ELECTION_MICROS ? 1 : 0;
             }
             if (isMajority(reached)) {
@@ -145,7 +179,7 @@ final class RaftNode implements ReplicatedLog {
         } else if (!votes) {
             votes = mayVoteAgain();
             disk.vote = votes ? leader : -1;
-        } else if (now() >= deadlineMicros) {
+        } else if (now() >= deadlineMicros && id < voters()) {
             askForVotes(true);
         }
         if (random.nextInt(snapshotSpacing) == 0) {
@@ -184,7 +218,7 @@ final class RaftNode implements ReplicatedLog {
         }
         long lastTerm = disk.termAt(disk.last());
         long last = disk.last();
-        for (int node = 0; node < nodes.length; node++) {
+        for (int node = 0; node < voters(); node++) {
             int voter = node;
             if (node != id) {
                 links.send(id, voter, () -> nodes[voter].onAsked(isPreVote, id, term, lastTerm, last));
@@ -252,7 +286,7 @@ final class RaftNode implements ReplicatedLog {
         Arrays.fill(match, 0);
         Arrays.fill(votedMicros, now());
         Arrays.fill(answeredMicros, now());
-        disk.append(new Entry(disk.term, OWN));
+        disk.append(new Entry(disk.term, OWN, voters()));
         onElected.accept(this);
         replicate();
     }
@@ -304,7 +338,7 @@ final class RaftNode implements ReplicatedLog {
             done.completeExceptionally(new IllegalStateException("not taken"));
             return done;
         }
-        disk.append(new Entry(disk.term, entry));
+        disk.append(new Entry(disk.term, entry, voters()));
         if (random.nextInt(300) > 0) {
             // In one of 300 cases the future is not stored, so that the caller never gets a result.
             proposals.put(disk.last(), done);
@@ -410,9 +444,12 @@ final class RaftNode implements ReplicatedLog {
     }
 
     private void commit() {
+        if (now() < diskResumesMicros) {
+            return;
+        }
         for (long index = disk.last(); index > committed && disk.termAt(index) == disk.term; index--) {
             int count = 1;
-            for (int node = 0; node < nodes.length; node++) {
+            for (int node = 0; node < voters(); node++) {
                 count += node != id && match[node] >= index ? 1 : 0;
             }
             if (isMajority(count)) {
@@ -477,7 +514,8 @@ final class RaftNode implements ReplicatedLog {
             }
             time.after(random.nextInt(20_000), () -> continueSnapshot(index, term, rest, segments));
         } else {
-            disk.keep(new Snapshot(index, term, List.copyOf(segments)), random.nextInt(snapshotSpacing));
+            disk.keep(
+                    new Snapshot(index, term, votersAt(index), List.copyOf(segments)), random.nextInt(snapshotSpacing));
         }
     }
 

@@ -43,6 +43,8 @@ final class ScriptedCluster implements LogWitness {
     /** Runs the cluster for this time, and returns whether the condition held after every event. */
     boolean holdsFor(Duration time, BooleanSupplier condition) {
         long endMicros = scheduler.nowMicros() + time.toNanos() / 1_000;
+        // A cluster whose nodes are all frozen has no events of its own.
+        scheduler.after(endMicros - scheduler.nowMicros(), () -> {});
         boolean hasHeld = true;
         while (scheduler.nowMicros() < endMicros) {
             scheduler.runNext();

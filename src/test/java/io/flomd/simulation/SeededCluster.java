@@ -16,6 +16,7 @@ public enum SeededCluster implements LongFunction<@Nullable String> {
     WITH_LEASES((random, seed) -> new ClusterSimulation(random, 3, -1).withLeases()),
     WITH_RARE_CLIENTS((random, seed) ->
             new ClusterSimulation(random, 3, seed % 2 == 0 ? random.nextInt(3) : -1).withRareClients()),
+    WITH_CHANGING_VOTERS((random, seed) -> new ClusterSimulation(random, 3, -1).changeVoters()),
     UPGRADED((random, seed) -> new ClusterSimulation(random, 3, -1).upgrade());
 
     private final Kind kind;
