@@ -38,6 +38,7 @@ final class LeaderProgress {
     enum Cause {
         DISK("its disk does not complete writes"),
         TABLE("its lock table does not apply log entries"),
+        CALLS("most other nodes follow it but cannot call it; check that they can connect to its cluster port"),
         HEARTBEATS(
                 "the heartbeats of the other nodes do not reach its log; check that they can connect to its cluster port");
 

@@ -25,7 +25,9 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberWatch.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** The leader relies on this interval, also in other releases (see {@link IncomingCalls}). */
+    static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final RatisNode node;
     private final MembershipManager membership;

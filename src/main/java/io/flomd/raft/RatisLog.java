@@ -84,6 +84,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     private final FatalErrorHandler fatalErrors;
     private final DataDirectory directory;
     private final NodeLinks links;
+    private final IncomingCalls calls = new IncomingCalls();
     private final @Nullable ClusterRecovery recovery;
     private final String id;
     private volatile @Nullable Running running;
@@ -188,8 +189,11 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 changes,
                 connections,
                 clocks,
-                new StallMonitor(node, machine),
-                new MemberWatch(node, membership, probe::checkAgainst));
+                new StallMonitor(node, machine, calls),
+                new MemberWatch(node, membership, answer -> {
+                    calls.onAnswer(answer.record().id(), answer.release().level());
+                    probe.checkAgainst(answer);
+                }));
     }
 
     private RatisNode startRatis(RatisStateMachine adapter) throws IOException {
@@ -550,10 +554,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 this::onMessage,
                 Map.of(
                         NodeMessages.HANDSHAKE,
-                        question -> requireRunning()
-                                .membership
-                                .merge(NodeHandshake.of(question))
-                                .bytes(),
+                        question -> onHandshake(NodeHandshake.of(question)).bytes(),
                         NodeMessages.JOIN,
                         question -> requireRunning()
                                 .membership
@@ -568,6 +569,11 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                         NodeMessages.CLOCK,
                         question -> Utf8.encode(
                                 Long.toString(requireRunning().machine.nowMicros()))));
+    }
+
+    private NodeHandshake onHandshake(NodeHandshake caller) {
+        calls.onCall(caller.record().id());
+        return requireRunning().membership.merge(caller);
     }
 
     /** Receives a message for the leader's state machine. Returns whether this node leads. */

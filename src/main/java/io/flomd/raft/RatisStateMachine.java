@@ -146,8 +146,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Records the current term and voters, and ensures that the configuration is stored before its entry can be purged. Every
-     * leader begins its term with a configuration entry, so this is called for each term.
+     * Records the current term and voters, and ensures that the configuration is stored before its entry can be purged.
+     * Every leader begins its term with a configuration entry, so this is called for each term.
      */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {

@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices that this node is running but cannot do its work. It reports a hanging disk, and makes a leader resign if
- * {@link LeaderProgress} says so. Ratis 3.3.0 would keep such a leader, because Raft's heartbeats need neither the disk
- * nor the state machine. The monitor must therefore never wait for either. Thread-safe.
+ * {@link LeaderProgress} or {@link IncomingCalls} says so. Ratis 3.3.0 would keep such a leader, because Raft's
+ * heartbeats need neither the disk nor the state machine. The monitor must therefore never wait for either.
+ * Thread-safe.
  */
 final class StallMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
@@ -42,8 +43,15 @@ final class StallMonitor implements AutoCloseable {
      */
     private static final Duration COOLING_OFF = Duration.ofSeconds(5);
 
+    /**
+     * The same for a leader that cannot be called. The others must elect a successor without its vote, which takes
+     * several rounds on busy hosts.
+     */
+    private static final Duration UNCALLED_COOLING_OFF = Duration.ofSeconds(15);
+
     private final RatisNode node;
     private final ReplicatedStateMachine machine;
+    private final IncomingCalls calls;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             task -> Daemon.newBuilder().setName("flom-stalls").setRunnable(task).build());
     private final AtomicLong diskMillis = new AtomicLong();
@@ -54,9 +62,10 @@ final class StallMonitor implements AutoCloseable {
     private long term = -1;
     private LeaderProgress progress = new LeaderProgress();
 
-    StallMonitor(RatisNode node, ReplicatedStateMachine machine) {
+    StallMonitor(RatisNode node, ReplicatedStateMachine machine, IncomingCalls calls) {
         this.node = node;
         this.machine = machine;
+        this.calls = calls;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
@@ -74,7 +83,7 @@ final class StallMonitor implements AutoCloseable {
         long millis = diskMillis.get();
         return millis < HANGING_MILLIS
                 ? null
-                : "this node's disk has not completed a write for " + TimeUnit.MILLISECONDS.toSeconds(millis) + " s";
+                : "the disk has not completed a write for " + TimeUnit.MILLISECONDS.toSeconds(millis) + " s";
     }
 
     private void check() {
@@ -88,7 +97,7 @@ final class StallMonitor implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             if (!thread.isShutdown()) {
-                LOG.warn("cannot check the progress of this node: {}", NodeLink.reason(e));
+                LOG.warn("cannot check the progress of the log: {}", NodeLink.reason(e));
             }
         }
     }
@@ -98,7 +107,7 @@ final class StallMonitor implements AutoCloseable {
         flushedIndex = log.getFlushIndex();
         if (flushedIndex != before || flushedIndex >= log.getNextIndex() - 1) {
             if (diskMillis.getAndSet(0) >= HANGING_MILLIS) {
-                LOG.info("this node's disk completes writes again");
+                LOG.info("the disk completes writes again");
             }
         } else if (diskMillis.addAndGet(SAMPLE_MILLIS) == HANGING_MILLIS) {
             LOG.warn("{}", problem());
@@ -106,48 +115,52 @@ final class StallMonitor implements AutoCloseable {
     }
 
     private void checkLeader(RaftServer.Division division) throws IOException {
-        List<FollowerInfo> successors = successors(division);
+        Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
+        int majority = voters.size() / 2 + 1;
+        List<FollowerInfo> followers = responsiveFollowers(division, voters);
+        if (calls.check(
+                voters.stream().map(voter -> voter.getId().toString()).toList(),
+                followers.stream().map(follower -> follower.getId().toString()).toList())) {
+            resign(division, followers.get(0), LeaderProgress.Cause.CALLS);
+            return;
+        }
         ReplicatedStateMachine.Pulse pulse = machine.pulse();
         if (division.getInfo().getCurrentTerm() != term) {
             term = division.getInfo().getCurrentTerm();
             progress = new LeaderProgress();
         }
-        if (successors.isEmpty() || pulse == null) {
+        if (followers.size() < majority || pulse == null) {
             return;
         }
         LeaderProgress.Cause cause = progress.check(new LeaderProgress.Sample(
                 division.getRaftLog().getNextIndex() - 1,
                 flushedIndex,
                 division.getInfo().getLastAppliedIndex(),
-                successors.get(successors.size() - 1).getMatchIndex(),
+                followers.get(majority - 1).getMatchIndex(),
                 pulse));
         if (cause != null) {
             progress = new LeaderProgress();
-            resign(division, successors.get(0), cause);
+            resign(division, followers.get(0), cause);
         }
     }
 
     /**
-     * Returns the responsive followers that could form a majority without this node, with the longest log first. The
-     * list is empty if there are too few of them, or if this node is not the leader.
+     * Returns the responsive followers, with the longest log first. The list is empty if this node is not the leader.
      */
-    private List<FollowerInfo> successors(RaftServer.Division division) {
-        Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
-        int majority = voters.size() / 2 + 1;
-        List<FollowerInfo> responsive = voters.stream()
+    private List<FollowerInfo> responsiveFollowers(RaftServer.Division division, Collection<RaftPeer> voters) {
+        return voters.stream()
                 .map(voter -> node.followers.progressOf(voter.getId()))
                 .filter(Objects::nonNull)
                 .filter(follower -> follower.getLastRpcResponseTime().elapsedTimeMs()
                         <= division.properties().maxRpcTimeoutMs())
                 .sorted(Comparator.comparingLong(FollowerInfo::getMatchIndex).reversed())
                 .toList();
-        return responsive.size() < majority ? List.of() : responsive.subList(0, majority);
     }
 
     private void resign(RaftServer.Division division, FollowerInfo successor, LeaderProgress.Cause cause)
             throws IOException {
         resignations.incrementAndGet();
-        node.declineVotesFor(COOLING_OFF);
+        node.declineVotesFor(cause == LeaderProgress.Cause.CALLS ? UNCALLED_COOLING_OFF : COOLING_OFF);
         LOG.warn("this node resigns as the leader, because {}", cause.text);
         try {
             node.transfer(division, successor.getId(), TRANSFER_MILLIS);
