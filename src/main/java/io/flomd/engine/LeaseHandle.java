@@ -1,6 +1,7 @@
 package io.flomd.engine;
 
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
 import java.time.Duration;
@@ -37,6 +38,9 @@ public interface LeaseHandle extends AutoCloseable {
 
     /** See {@link io.flomd.table.model.LeaseCommand.Abandon}. */
     void abandon(long attachment, Duration delay);
+
+    /** See {@link io.flomd.table.model.LeaseCommand.Deliver}. */
+    void deliver(long number, Delivery delivery);
 
     Validity validity();
 

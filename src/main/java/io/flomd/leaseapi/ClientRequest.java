@@ -78,22 +78,9 @@ public final class ClientRequest {
                 (times, poll, beforeSubmit) -> Mono.defer(() -> {
                     several.checkIsUnused();
                     beforeSubmit.accept(wanted, number);
-                    return acquire(wanted, times, poll).map(List::of);
+                    return lease.acquire(number, wanted, lease.delivery().track(times), poll)
+                            .map(List::of);
                 }));
-    }
-
-    /**
-     * The keep time of a request that may wait is added only once the lock is granted and its client is still
-     * connected, so that a client that has died in the queue starts none.
-     */
-    private Mono<LeaseReply> acquire(AcquireRequest wanted, LockTimes times, Duration poll) {
-        if (times.keepMicros() == 0 || !wanted.mayWait()) {
-            return lease.acquire(number, wanted, times, poll);
-        }
-        return lease.acquire(number, wanted, new LockTimes(times.waitMicros(), times.holdMicros(), 0), poll)
-                .flatMap(reply -> reply.status() == LeaseStatus.HELD
-                        ? lease.acquire(number, wanted, times, Duration.ZERO)
-                        : Mono.just(reply));
     }
 
     /** Releases the client's own number first, which stops a concurrent attempt from acquiring more locks. */

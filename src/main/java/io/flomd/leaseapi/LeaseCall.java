@@ -35,6 +35,10 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
         return request.channel().eventLoop();
     }
 
+    GrantDelivery delivery() {
+        return new GrantDelivery(engine, key, loop());
+    }
+
     SessionInfo info() {
         Caller caller = request.caller();
         return new SessionInfo(

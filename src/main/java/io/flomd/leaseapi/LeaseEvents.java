@@ -8,11 +8,13 @@ import io.flomd.engine.LockEngine;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.ResourceName;
 import io.flomd.socket.ProcessEndWatch;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockEffect.LeaseReply;
 import io.flomd.table.model.LockEffect.SessionEffect;
+import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRoute;
 import io.flomd.web.ConcurrencyLimit;
 import io.flomd.web.ProblemType;
@@ -27,6 +29,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -91,9 +94,30 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                 .filter(effect -> renews || isNews(effect))
                 .onBackpressureBuffer(MAX_UNREAD)
                 .publishOn(Schedulers.fromExecutor(loop))
+                .concatMap(effect -> recordDelivery(effect, new GrantDelivery(engine, key, loop), renews))
                 .takeWhile(effect -> !isUnknown(effect))
                 .map(this::text)
                 .takeUntil(text -> text.startsWith("event: ended"));
+    }
+
+    /**
+     * Returns the effect when it may be sent. If the delivery of a grant cannot be recorded, the result ends the stream
+     * instead. A stream that renews the lease stands for a live client, but any other may lead to a vanished one.
+     */
+    private static Mono<SessionEffect> recordDelivery(SessionEffect effect, GrantDelivery grants, boolean renews) {
+        long number;
+        if (effect instanceof LockEffect.Granted granted) {
+            number = granted.request();
+        } else if (effect instanceof LockEffect.AllGranted all) {
+            number = all.request();
+        } else {
+            return Mono.just(effect);
+        }
+        return grants.record(number, renews ? Delivery.RECEIVED : Delivery.SENT)
+                .thenReturn(effect)
+                .onErrorReturn(
+                        ApiProblem.class,
+                        new LeaseReply(grants.key().session(), number, LeaseStatus.UNKNOWN, null, null, 0));
     }
 
     /**

@@ -37,16 +37,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                 ofLease(ApiRoute.put(LEASE, "renewLease", "Renew the lease, but do not open it"))
                         .body()
                         .answer(HttpStatus.OK, "The lease was renewed", LeaseModel.Lease.class)
-                        .answersOnEventLoop(request -> {
-                            LeaseCall call = LeaseCall.of(engine, clock, request);
-                            return call.ask(LeaseHandle::renew)
-                                    .flatMap(reply -> ClientRequest.lost(call)
-                                            .map(lost -> LeaseResponses.lease(
-                                                    reply,
-                                                    null,
-                                                    lost,
-                                                    engine.query(table -> table.lease(call.key())))));
-                        }),
+                        .answersOnEventLoop(this::renew),
                 ofLease(ApiRoute.get(LEASE, "getLease", "Locks and waiting requests of the lease"))
                         .answer(HttpStatus.OK, "Locks and waiting requests", LeaseModel.LeaseContent.class)
                         .answersOnEventLoop(this::content),
@@ -79,17 +70,29 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                 .flatMap(reply -> ClientRequest.lost(call).map(lost -> LeaseResponses.lease(reply, made, lost, null)));
     }
 
+    private Mono<ApiRoute.Reply> renew(ApiRequest request) {
+        LeaseCall call = LeaseCall.of(engine, clock, request);
+        return call.ask(LeaseHandle::renew)
+                .flatMap(reply -> ClientRequest.lost(call).flatMap(lost -> {
+                    LeaseView view = engine.query(table -> table.lease(call.key()));
+                    ApiRoute.Reply response = LeaseResponses.lease(reply, null, lost, view);
+                    return call.delivery().recordAll(view).thenReturn(response);
+                }));
+    }
+
     private Mono<ApiRoute.Reply> content(ApiRequest request) {
         LeaseCall call = LeaseCall.of(engine, clock, request);
         // Renew the lease before reading it, because only the reply to a renewal distinguishes an expired lease from
         // one that never existed.
-        return call.ask(LeaseHandle::renew).map(reply -> {
+        return call.ask(LeaseHandle::renew).flatMap(reply -> {
             LeaseResponses.requireOpen(reply);
             LeaseView view = engine.query(table -> table.lease(call.key()));
             if (view == null) {
                 throw ApiProblem.of(ProblemType.LEASE_OVER, "the lease has just ended");
             }
-            return new ApiRoute.Reply(HttpStatus.OK, new LeaseResponses(clock).content(view));
+            return call.delivery()
+                    .recordAll(view)
+                    .thenReturn(new ApiRoute.Reply(HttpStatus.OK, new LeaseResponses(clock).content(view)));
         });
     }
 }

@@ -36,8 +36,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param tokenFile File with the token. It is read for each new connection.
  * @param caFile PEM file with the certificate authorities to trust when a token is used. The default is the trust store
  *     of the JVM.
- * @param crashDetection Whether the server frees the locks a second after this process has ended. Turn this on
- *     only if no child process or database statement can outlive the process.
+ * @param crashDetection Whether the server frees the locks a second after this process has ended. Turn this on only if
+ *     no child process or database statement can outlive the process.
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,

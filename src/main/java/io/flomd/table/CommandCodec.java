@@ -3,6 +3,7 @@ package io.flomd.table;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
@@ -69,6 +70,7 @@ public final class CommandCodec {
     private static final int COUNT_OUTAGE = 33;
     private static final int ATTACH_LEASE = 34;
     private static final int ABANDON_LEASE = 35;
+    private static final int DELIVER_GRANT = 36;
 
     private CommandCodec() {}
 
@@ -159,6 +161,9 @@ public final class CommandCodec {
             case ATTACH_LEASE -> new LeaseCommand.Attach(in.readKey(), in.readLong(), readTime(in, time));
             case ABANDON_LEASE ->
                 new LeaseCommand.Abandon(in.readKey(), in.readLong(), readTime(in, time), in.readLong());
+            case DELIVER_GRANT ->
+                new LeaseCommand.Deliver(
+                        in.readKey(), in.readLong(), readTime(in, time), Delivery.valueOf(in.readText()));
             case RETIRE_LEASE -> new LeaseCommand.Retire(in.readKey(), readTime(in, time));
             default -> throw in.damaged("unknown command kind " + kind);
         };
@@ -415,6 +420,15 @@ public final class CommandCodec {
             out.writeLong(command.attachment());
             out.writeLong(command.nowMicros());
             out.writeLong(command.delayMicros());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onDeliver(LeaseCommand.Deliver command) {
+            begin(DELIVER_GRANT, command.key());
+            out.writeLong(command.number());
+            out.writeLong(command.nowMicros());
+            out.writeText(command.delivery().name());
             return out;
         }
 

@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockTimes;
@@ -113,6 +114,17 @@ final class Lease extends DeadlineQueue.Item {
                 return List.of();
             }
             return subject instanceof CompoundRequest compound ? compound.holders() : List.of(claim());
+        }
+
+        /** Advances the delivery of the grant, if there is a grant. */
+        void deliver(Delivery delivery) {
+            if (isHeld() && !hasReached(delivery)) {
+                times = times.with(delivery);
+            }
+        }
+
+        boolean hasReached(Delivery delivery) {
+            return times.delivery().compareTo(delivery) >= 0;
         }
 
         boolean hasTimes() {

@@ -2,6 +2,7 @@ package io.flomd.table;
 
 import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
@@ -231,6 +232,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             return views.statusOf(known, LeaseStatus.OTHER_REQUEST);
         } else if (known != null) {
             extend(known, command.times());
+            known.deliver(Delivery.RECEIVED);
         } else if (lease.ended.of(command.number()) == null) {
             acquire(lease, command);
         }
@@ -259,6 +261,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (request != null) {
             request.times = command.times();
             startTimes(request);
+            request.deliver(Delivery.RECEIVED);
         } else if (refusal != null) {
             lease.ended.add(command.number(), RequestOutcome.refused(refusal));
         }
@@ -331,6 +334,19 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
                     release(request, true);
                 }
             }
+        }
+        return new LockEffect.LeaseReply(lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
+    }
+
+    @Override
+    public LockEffect.LeaseReply onDeliver(LeaseCommand.Deliver command) {
+        Lease lease = find(command.key());
+        if (lease == null) {
+            return views.noLease(command.key(), 0);
+        }
+        Lease.Request request = lease.requests.get(command.number());
+        if (request != null) {
+            request.deliver(command.delivery());
         }
         return new LockEffect.LeaseReply(lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
     }
@@ -421,6 +437,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         for (Lease lease : List.copyOf(byId.values())) {
             for (Lease.Request request : lease.requests.values()) {
                 request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(lease.ttlMicros));
+                // The record of the delivery may be among the lost data.
+                request.deliver(Delivery.RECEIVED);
             }
             end(lease, SessionEnd.REVOKED, RECOVERED);
         }
@@ -428,7 +446,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     private void end(Lease lease, SessionEnd end, @Nullable String reason) {
         for (Lease.Request request : List.copyOf(lease.requests.values())) {
-            if (mustBeKept(request)) {
+            if (mustBeKept(request, end == SessionEnd.CLOSED ? Delivery.SENT : Delivery.RECEIVED)) {
                 keep(request);
             }
         }
@@ -437,7 +455,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     private void release(Lease.Request request, boolean rollback) {
         CompoundRequest compound = request.compound();
-        if (mustBeKept(request)) {
+        if (mustBeKept(request, Delivery.SENT)) {
             keep(request);
         } else if (compound != null) {
             table.compounds.release(compound, rollback);
@@ -446,8 +464,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
     }
 
-    private boolean mustBeKept(Lease.Request request) {
-        return request.isHeld() && request.keptUntilMicros > now();
+    private boolean mustBeKept(Lease.Request request, Delivery needed) {
+        return request.isHeld() && request.keptUntilMicros > now() && request.hasReached(needed);
     }
 
     private void keep(Lease.Request request) {

@@ -4,6 +4,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.collection.Items;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseView;
 import io.flomd.table.model.LockCommand;
@@ -87,7 +88,7 @@ public final class LockTable {
      * applied, and it must be the same on all nodes. Every new command or changed effect needs a new level. A cluster
      * switches to that level once all of its nodes support it.
      */
-    public static final int NEWEST_LEVEL = 5;
+    public static final int NEWEST_LEVEL = 6;
 
     /**
      * Level of the tables that were written before table levels existed. Such tables may differ between nodes, so they
@@ -114,6 +115,9 @@ public final class LockTable {
      * request leaves its free locks to others.
      */
     public static final int LEVEL_5 = 5;
+
+    /** First level at which a keep time can depend on the {@link Delivery} of its grant. */
+    public static final int LEVEL_6 = 6;
 
     /** Number of turns that a compound request misses before it holds some locks while it waits for the others. */
     public static final int MAX_MISSED_TURNS = 3;
@@ -437,6 +441,12 @@ public final class LockTable {
         return found == null || found.times.waitMicros() == 0
                 ? Long.MAX_VALUE
                 : found.sinceMicros() + found.times.waitMicros();
+    }
+
+    /** Returns the delivery of a request's grant. A finished request has nothing left to deliver. */
+    public Delivery delivery(LeaseKey key, long request) {
+        Lease.Request found = leases.find(key, request);
+        return found == null ? Delivery.RECEIVED : found.times.delivery();
     }
 
     /** Returns why a request of the lease was refused or lost, as text for its client; null if that is unknown. */

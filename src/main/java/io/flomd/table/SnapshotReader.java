@@ -5,6 +5,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockLimits;
@@ -136,7 +137,17 @@ public final class SnapshotReader {
     }
 
     LockTimes readTimes() {
-        return new LockTimes(readLong(), readLong(), readLong());
+        long waitMicros = readLong();
+        long holdMicros = readLong();
+        long keep = readLong();
+        if (keep >= 0) {
+            return new LockTimes(waitMicros, holdMicros, keep);
+        }
+        Delivery delivery = Delivery.valueOf(readText());
+        if (delivery == Delivery.RECEIVED) {
+            throw damaged("a negative keep time announces an incomplete delivery, but the grant was received");
+        }
+        return new LockTimes(waitMicros, holdMicros, ~keep, delivery);
     }
 
     RequestOutcome readEnd() {

@@ -4,6 +4,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockTimes;
@@ -99,7 +100,13 @@ public final class SnapshotWriter {
     void writeTimes(LockTimes times) {
         writeLong(times.waitMicros());
         writeLong(times.holdMicros());
-        writeLong(times.keepMicros());
+        if (times.delivery() == Delivery.RECEIVED) {
+            writeLong(times.keepMicros());
+        } else {
+            // No keep time is negative, so its complement announces the field that table level 6 has added.
+            writeLong(~times.keepMicros());
+            writeText(times.delivery().name());
+        }
     }
 
     void writeEnd(RequestOutcome end) {

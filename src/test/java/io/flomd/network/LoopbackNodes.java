@@ -2,6 +2,7 @@ package io.flomd.network;
 
 import io.flomd.testing.FreePorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,10 @@ public final class LoopbackNodes implements AutoCloseable {
     /** Sends a GET request to a node and returns the response body, or an empty string if it does not respond. */
     public String get(int node, String path) {
         return servers.get(name(node), path);
+    }
+
+    public URI uri(int node, String path) {
+        return URI.create("http://127.0.0.1:" + httpPorts.get(node) + path);
     }
 
     /** Returns the warnings and errors that the nodes have logged since their last start. */

@@ -7,6 +7,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
@@ -105,6 +106,7 @@ class CommandCodecTest {
                 new LeaseCommand.End(LEASE, 19),
                 new LeaseCommand.Attach(LEASE, 3, 20),
                 new LeaseCommand.Abandon(LEASE, 3, 20, 7),
+                new LeaseCommand.Deliver(LEASE, 3, 20, Delivery.SENT),
                 new LeaseCommand.Retire(LEASE, 20));
     }
 

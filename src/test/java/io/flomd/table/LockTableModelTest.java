@@ -55,6 +55,18 @@ class LockTableModelTest {
     }
 
     @Test
+    void matchesReferenceModelWhenKeepTimesDependOnDelivery() {
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withDeliveries(LeaseTraces.withRecoveries(random), random),
+                LockTableModelTest::agreesWithReference);
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withDeliveries(CompoundTraces.of(random), random),
+                LockTableModelTest::agreesOnCompoundRequests);
+    }
+
+    @Test
     void matchesReferenceModelWhenClientsCrash() {
         Seeds.check(
                 TRACES_WITH_LEASES,

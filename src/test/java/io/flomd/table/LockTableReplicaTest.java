@@ -42,6 +42,14 @@ class LockTableReplicaTest {
     }
 
     @Test
+    void restoresDeliveriesOfGrants() {
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withDeliveries(LeaseTraces.mixed(random), random),
+                LockTableReplicaTest::survivesRestoring);
+    }
+
+    @Test
     void restoresAttachedAndAbandonedLeases() {
         Seeds.check(
                 TRACES_WITH_LEASES,

@@ -4,6 +4,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
@@ -110,6 +111,31 @@ public final class LeaseTraces {
                                 ? new LeaseCommand.Attach(of.key(), attachment, of.nowMicros())
                                 : new LeaseCommand.Abandon(
                                         of.key(), attachment, of.nowMicros(), random.nextInt(3) * SECOND));
+            }
+        }
+        return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
+    }
+
+    /** Returns the trace with keep times that depend on deliveries, which may be missing, repeated or premature. */
+    public static Trace withDeliveries(Trace trace, Random random) {
+        List<LockCommand> steps = new ArrayList<>();
+        List<LeaseCommand.Acquire> tracked = new ArrayList<>();
+        for (LockCommand step : trace.steps()) {
+            if (step instanceof LeaseCommand.Acquire of && of.times().keepMicros() > 0) {
+                tracked.add(of);
+                steps.add(new LeaseCommand.Acquire(
+                        of.key(),
+                        of.number(),
+                        of.nowMicros(),
+                        of.request(),
+                        of.times().with(Delivery.PENDING)));
+            } else {
+                steps.add(step);
+            }
+            if (!tracked.isEmpty() && random.nextInt(4) == 0) {
+                LeaseCommand.Acquire of = tracked.get(random.nextInt(tracked.size()));
+                Delivery delivery = random.nextInt(3) == 0 ? Delivery.RECEIVED : Delivery.SENT;
+                steps.add(new LeaseCommand.Deliver(of.key(), of.number(), step.nowMicros(), delivery));
             }
         }
         return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);

@@ -2,6 +2,7 @@ package io.flomd.testing;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockEffect;
@@ -54,11 +55,13 @@ final class ReferenceLease {
         long waitEndsMicros = Long.MAX_VALUE;
         private long holdEndsMicros = Long.MAX_VALUE;
         long keptUntilMicros;
+        Delivery delivery;
 
         Request(long number, @Nullable AcquireRequest asked, @Nullable LockTimes times, long order) {
             this.number = number;
             this.asked = asked;
             this.times = times == null ? LockTimes.NONE : times;
+            this.delivery = this.times.delivery();
             this.order = order;
         }
 
@@ -96,6 +99,9 @@ final class ReferenceLease {
          * if {@code more} does not set it.
          */
         void lengthen(LockTimes more, long monotonicMicros) {
+            if (times.keepMicros() == 0) {
+                delivery = more.delivery();
+            }
             long keep = Math.max(times.keepMicros(), more.keepMicros());
             long hold = Math.max(keep, Math.max(times.holdMicros(), more.holdMicros()));
             times = new LockTimes(times.waitMicros(), times.holdMicros() == 0 ? 0 : hold, keep);

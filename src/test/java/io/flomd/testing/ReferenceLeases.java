@@ -2,6 +2,7 @@ package io.flomd.testing;
 
 import io.flomd.resource.LockMode;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
@@ -146,7 +147,11 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         } else if (known.isLive()) {
             known.lengthen(command.times(), monotonicMicros);
         }
-        answer(lease, Objects.requireNonNull(lease.request(command.number())));
+        Request answered = Objects.requireNonNull(lease.request(command.number()));
+        if (answered.status == LeaseStatus.HELD) {
+            answered.delivery = Delivery.RECEIVED;
+        }
+        answer(lease, answered);
         return null;
     }
 
@@ -291,6 +296,23 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
         return null;
     }
 
+    @Override
+    public @Nullable Void onDeliver(LeaseCommand.Deliver command) {
+        ReferenceLease lease = lease(command.key());
+        if (lease == null) {
+            answerNoLease(command.key(), 0);
+            return null;
+        }
+        Request request = lease.request(command.number());
+        if (request != null
+                && request.status == LeaseStatus.HELD
+                && command.delivery().compareTo(request.delivery) > 0) {
+            request.delivery = command.delivery();
+        }
+        answer(lease.key, 0, LeaseStatus.RENEWED, null, Math.max(0, lease.endsMicros - monotonicMicros));
+        return null;
+    }
+
     void countOutage(long micros) {
         kept.replaceAll(one -> one.freeMicros == Long.MAX_VALUE
                 ? one
@@ -342,6 +364,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
             long untilMicros = ReferenceLease.after(monotonicMicros, lease.ttlMicros);
             for (Request request : lease.requests) {
                 request.keptUntilMicros = Math.max(request.keptUntilMicros, untilMicros);
+                request.delivery = Delivery.RECEIVED;
             }
             end(lease, SessionEnd.REVOKED, "the cluster was recovered, and may have lost locks of this lease");
             follow();
@@ -355,7 +378,7 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
                 .sorted(Comparator.comparingLong(request -> request.number))
                 .toList();
         for (Request request : held) {
-            if (mustBeKept(request)) {
+            if (mustBeKept(request) && (end == SessionEnd.CLOSED || request.delivery != Delivery.SENT)) {
                 keep(lease, request);
             }
         }
@@ -400,7 +423,9 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     private boolean mustBeKept(Request request) {
-        return request.status == LeaseStatus.HELD && request.keptUntilMicros > monotonicMicros;
+        return request.status == LeaseStatus.HELD
+                && request.keptUntilMicros > monotonicMicros
+                && request.delivery != Delivery.PENDING;
     }
 
     private void keep(ReferenceLease lease, Request request) {

@@ -5,7 +5,7 @@ import io.flomd.resource.ResourceName;
 /**
  * A command of a client for its lease. Clients may repeat it through any node, because the lease key and the request
  * number identify it. The table answers each command with one {@link LockEffect.LeaseReply}. All commands except
- * {@link End}, {@link Abandon} and {@link Retire} renew the lease.
+ * {@link End}, {@link Abandon}, {@link Deliver} and {@link Retire} renew the lease.
  */
 public sealed interface LeaseCommand extends LockCommand {
     LeaseKey key();
@@ -172,6 +172,17 @@ public sealed interface LeaseCommand extends LockCommand {
         }
     }
 
+    /**
+     * Advances the delivery of a granted request. It has no effect on any other request. From
+     * {@link io.flomd.table.LockTable#LEVEL_6} on.
+     */
+    record Deliver(LeaseKey key, long number, long nowMicros, Delivery delivery) implements LeaseCommand {
+        @Override
+        public <R> R acceptLease(Handler<R> handler) {
+            return handler.onDeliver(this);
+        }
+    }
+
     interface Handler<R> {
         R onOpen(Open command);
 
@@ -188,5 +199,7 @@ public sealed interface LeaseCommand extends LockCommand {
         R onAttach(Attach command);
 
         R onAbandon(Abandon command);
+
+        R onDeliver(Deliver command);
     }
 }

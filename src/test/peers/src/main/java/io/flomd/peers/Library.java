@@ -69,7 +69,11 @@ enum Library {
     private static NamedLock.Source flomdWithLease(int port) {
         ConfirmedReleases releases = new ConfirmedReleases();
         FlomClient client = new FlomClient(
-                settings(port).lease(Duration.ofSeconds(30)).crashDetection(true).build(), releases);
+                settings(port)
+                        .lease(Duration.ofSeconds(30))
+                        .crashDetection(true)
+                        .build(),
+                releases);
         return name -> releases.of(client.lock(name));
     }
 
