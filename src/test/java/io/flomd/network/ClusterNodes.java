@@ -69,7 +69,10 @@ public final class ClusterNodes implements AutoCloseable {
         this(root, Layout.THREE_NODES, List.of(), build, settings);
     }
 
-    /** Creates servers in any layout. {@code environment} holds their additional variables as {@code NAME=VALUE}. */
+    /**
+     * Creates servers in any layout. {@code environment} holds arguments of {@code env}: additional variables as
+     * {@code NAME=VALUE}, and then any program that wraps the server.
+     */
     public ClusterNodes(Path root, Layout layout, List<String> environment, List<String> build, String... settings) {
         this.root = root;
         this.layout = layout;
@@ -169,12 +172,12 @@ public final class ClusterNodes implements AutoCloseable {
     }
 
     /** Returns the Unix domain socket on which a node accepts clients. */
-    Path socket(String name) {
+    public Path socket(String name) {
         return root.resolve(name + ".sock");
     }
 
     /** Sets the build and the settings that a node will use from its next start. */
-    void install(String name, List<String> build, String... settings) {
+    public void install(String name, List<String> build, String... settings) {
         installed.put(name, new Installation(build, List.of(settings)));
     }
 
@@ -299,6 +302,10 @@ public final class ClusterNodes implements AutoCloseable {
     /** Waits for a node to exit, and returns its exit status. */
     int awaitEnd(String name) {
         return servers.process(name).awaitEnd(ServerLauncher.LIMIT);
+    }
+
+    public boolean isRunning(String name) {
+        return servers.process(name).isAlive();
     }
 
     long pid(String name) {

@@ -4,16 +4,17 @@ import io.flomd.network.ClusterNodes.Layout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** One combination of deployment, fault and moment, with a name such as {@code one-node/proxy/revocation/holding}. */
 record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
 
-    /** Returns the whole matrix. Faults strike at the grant and at the release only without a proxy. */
+    /** Returns the whole matrix. Behind a proxy, faults strike only while the jobs are running. */
     static List<Cell> all() {
         List<Cell> cells = new ArrayList<>();
         for (Layout layout : Layout.values()) {
             for (Fault fault : Fault.values()) {
-                for (Moment moment : Moment.values()) {
+                for (Moment moment : fault.moments()) {
                     cells.add(new Cell(layout, false, fault, moment));
                 }
                 cells.add(new Cell(layout, true, fault, Moment.HOLDING));
@@ -27,8 +28,20 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
             case CLIENT -> true;
             case PROXY -> proxied;
             case ONLY_SERVER -> layout != Layout.THREE_NODES;
+            case PERSISTENT_SERVER -> layout == Layout.ONE_NODE;
+            case CLIENT_PORT -> layout == Layout.THREE_NODES && !proxied;
             case FOLLOWER, LEADER, OTHER_NODE -> layout == Layout.THREE_NODES;
         };
+    }
+
+    /**
+     * Returns the clients. A second Spring application is costly, so it joins only if a crash closes its connection.
+     */
+    List<Client> clients() {
+        boolean crashes = fault == Fault.CLIENT_KILLED || fault == Fault.PROXY_DIES || fault == Fault.SERVER_CRASHES;
+        return Stream.of(Client.values())
+                .filter(client -> crashes || client != Client.ATTACHED_SPRING)
+                .toList();
     }
 
     String name() {

@@ -20,6 +20,10 @@ enum Client {
         return this != FLOM && this != JAVA;
     }
 
+    boolean usesHttp() {
+        return this == PYTHON || this == NODE || this == ATTACHED_PYTHON || this == ATTACHED_NODE;
+    }
+
     boolean attachesLease() {
         return this == ATTACHED_SPRING || this == ATTACHED_PYTHON || this == ATTACHED_NODE;
     }

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -20,9 +22,18 @@ import java.util.stream.Stream;
  * directly, and to another node if there is one.
  */
 final class Deployment implements AutoCloseable {
+    /** Linux gives each session an equal share of the CPU, so the many clients cannot starve a server. */
+    private static final String OWN_SESSION = "setsid";
+
     static final String CLIENT_TOKEN = "client-token-of-the-matrix";
     private static final String OPERATOR_TOKEN = "operator-token-of-the-matrix";
     private static final String PROXY_ADDRESS = "10.77.0.22";
+    private static final String[] SETTINGS = {
+        "--server.address=0.0.0.0",
+        "--flom.admin.token-directory=",
+        "--flom.admin.client-token=" + CLIENT_TOKEN,
+        "--flom.admin.operator-token=" + OPERATOR_TOKEN
+    };
 
     final ClusterNodes nodes;
     final Host holderHost;
@@ -34,46 +45,117 @@ final class Deployment implements AutoCloseable {
     private final Host proxyHost;
     private final Cell cell;
     private final Path folder;
-    private final int firstTerm;
+    private final Optional<SmallDisk> disk;
 
-    Deployment(Cell cell, Path folder, Programs programs) {
+    /** The nodes to which the holders do not connect first. */
+    private final List<String> otherNodes;
+
+    /** The node that must lead when the fault strikes. */
+    private final String leader;
+
+    private int termBeforeFault;
+
+    Deployment(Cell cell, Path folder, Programs programs) throws IOException {
         this.cell = cell;
         this.folder = folder;
-        nodes = new ClusterNodes(
-                folder,
-                cell.layout(),
-                List.of(
-                        "LD_PRELOAD=" + programs.hangingDisk(),
-                        "HANGING_DISK=" + hangingDiskLink(),
-                        "SLOW_DISK=" + slowDiskLink()),
-                PackagedService.arguments(),
-                "--server.address=0.0.0.0",
-                "--flom.admin.token-directory=",
-                "--flom.admin.client-token=" + CLIENT_TOKEN,
-                "--flom.admin.operator-token=" + OPERATOR_TOKEN);
+        Path servers = Files.createDirectory(folder.resolve("servers"));
+        disk = cell.fault() == Fault.DISK_FILLS ? Optional.of(new SmallDisk(servers)) : Optional.empty();
+        try {
+            nodes = new ClusterNodes(
+                    servers,
+                    cell.layout(),
+                    List.of(
+                            "LD_PRELOAD=" + programs.hangingDisk(),
+                            "HANGING_DISK=" + hangingDiskLink(),
+                            "SLOW_DISK=" + slowDiskLink(),
+                            OWN_SESSION),
+                    PackagedService.arguments(),
+                    SETTINGS);
+        } catch (RuntimeException | AssertionError e) {
+            disk.ifPresent(SmallDisk::close);
+            throw e;
+        }
         holderHost = nodes.addHost("holders", "10.77.0.20");
         successorHost = nodes.addHost("next", "10.77.0.21");
         proxyHost = nodes.addHost("proxy", PROXY_ADDRESS);
         if (cell.layout() == Layout.THREE_NODES) {
-            holderNode = cell.fault().target == Fault.Target.LEADER ? nodes.leader() : nodes.follower();
-            firstTerm = nodes.term(holderNode);
+            leader = nodes.leader();
+            Fault.Target target = cell.fault().target;
+            holderNode = target == Fault.Target.LEADER || target == Fault.Target.CLIENT_PORT
+                    ? leader
+                    : nodes.others(leader).get(0);
+            // Successors stay clear of a firewall, because the server would take them for clients that were cut off.
+            otherNodes = nodes.others(holderNode).stream()
+                    .sorted(Comparator.comparing(node -> cell.fault().isFirewall() && node.equals(leader)))
+                    .toList();
         } else {
             holderNode = nodes.names().get(0);
-            firstTerm = 0;
+            leader = holderNode;
+            otherNodes = List.of();
         }
     }
 
-    /**
-     * Whether the cluster has held more elections than its fault needs. Faults of other nodes do not count, because
-     * their promises contain no time.
-     */
-    boolean hadExtraElection() {
-        Fault.Target target = cell.fault().target;
-        if (cell.layout() != Layout.THREE_NODES || target == Fault.Target.OTHER_NODE) {
-            return false;
+    /** Undoes an election during the start of the clients, after which the fault would strike the wrong node. */
+    void restoreLeader() {
+        if (otherNodes.isEmpty() || nodes.leader().equals(leader)) {
+            return;
         }
-        int elections = nodes.term(nodes.others(holderNode).get(0)) - firstTerm;
-        return elections > (target == Fault.Target.LEADER ? 1 : 0);
+        await(leader + " to lead again").atMost(Job.START_LIMIT).until(() -> {
+            nodes.curl(
+                    leader,
+                    "/api/v1/cluster/leader?reason=test&node=" + leader,
+                    "-m30",
+                    "-XPUT",
+                    "-HAuthorization: Bearer " + OPERATOR_TOKEN);
+            // No lease expires during this time after an election.
+            Pause.until(System.currentTimeMillis() + Timers.NODE_LEASE);
+            return nodes.leader().equals(leader);
+        });
+    }
+
+    /** Records the term from which {@link #extraElections} counts. */
+    void markTerm() {
+        if (countsElections()) {
+            termBeforeFault = nodes.term(otherNodes.get(0));
+        }
+    }
+
+    /** Returns how many more elections the cluster has held than its fault needs. */
+    int extraElections() {
+        int needed = cell.fault().target == Fault.Target.LEADER ? 1 : 0;
+        return countsElections() ? Math.max(0, nodes.term(otherNodes.get(0)) - termBeforeFault - needed) : 0;
+    }
+
+    /** An election prolongs leases. No job waits for a lease to end after a fault of another node. */
+    private boolean countsElections() {
+        return !otherNodes.isEmpty() && cell.fault().target != Fault.Target.OTHER_NODE;
+    }
+
+    /** Waits until the nodes have stopped their heartbeats, which can hide a fault from them. */
+    void awaitIdle() {
+        for (String node : nodes.names()) {
+            await(node + " to become idle")
+                    .atMost(Job.START_LIMIT)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> nodes.curl(node, "/actuator/prometheus", "-m30")
+                            .lines()
+                            .anyMatch(line -> line.matches("flom_cluster_quiescent.* 1.0")));
+        }
+    }
+
+    boolean isReady(String node) {
+        return nodes.curl(node, "/actuator/health/readiness", "-fm30").contains("\"UP\"");
+    }
+
+    /** Returns the disk of a cell whose disk fills up. */
+    SmallDisk disk() {
+        return disk.orElseThrow();
+    }
+
+    /** Makes the next start as slow as the first one after a package upgrade. */
+    void removeClassArchive() {
+        nodes.install(holderNode, List.of("-jar", PackagedService.jar().toString()), SETTINGS);
     }
 
     List<String> holderServers() {
@@ -86,7 +168,7 @@ final class Deployment implements AutoCloseable {
     }
 
     private List<String> allServers() {
-        return Stream.concat(Stream.of(holderNode), nodes.others(holderNode).stream())
+        return Stream.concat(Stream.of(holderNode), otherNodes.stream())
                 .map(nodes::address)
                 .toList();
     }
@@ -94,10 +176,7 @@ final class Deployment implements AutoCloseable {
     void startProxy() throws IOException {
         // The proxy takes a server out of service if its very first check fails or is slow.
         for (String name : nodes.names()) {
-            await().atMost(Job.START_LIMIT)
-                    .pollDelay(Duration.ZERO)
-                    .until(() -> nodes.curl(name, "/actuator/health/readiness", "-fm30")
-                            .contains("\"UP\""));
+            await().atMost(Job.START_LIMIT).pollDelay(Duration.ZERO).until(() -> isReady(name));
         }
         Haproxy.startOn(proxyHost, folder, allServers());
     }
@@ -146,7 +225,7 @@ final class Deployment implements AutoCloseable {
         return folder.resolve("hanging-disk");
     }
 
-    /** Lets frozen clients and a hanging disk continue. All other faults are permanent. */
+    /** Lets frozen clients and a hanging disk continue. */
     void resume() throws IOException {
         holderHost.signalAll("CONT");
         Files.deleteIfExists(hangingDiskLink());
@@ -154,6 +233,10 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        nodes.close();
+        try {
+            nodes.close();
+        } finally {
+            disk.ifPresent(SmallDisk::close);
+        }
     }
 }

@@ -3,7 +3,7 @@ package io.flomd.network.matrix;
 import io.flomd.network.ClusterNodes.Layout;
 import java.util.Optional;
 
-/** Lists the cells that need fencing. */
+/** Lists the cells that need fencing, and those in which a scheduled job may run again. */
 final class Exemptions {
     private Exemptions() {}
 
@@ -17,14 +17,19 @@ final class Exemptions {
             case REVOCATION -> Optional.of("A revocation does not wait for the holder.");
             case PROXY_DIES -> when(!client.hasLease(), "The server cannot tell a dead proxy from a dead client.");
 
-            case SERVER_RESTARTS -> when(losesTable(cell), "The server has forgotten the holder.");
+            case SERVER_CRASHES -> when(losesTable(cell), "The server has forgotten the holder.");
             default -> Optional.empty();
         };
     }
 
+    /** Whether a scheduled job may run twice. A revocation is the documented way to run it again. */
+    static boolean mayRunAgain(Cell cell) {
+        return cell.fault() == Fault.REVOCATION || losesTable(cell);
+    }
+
     /** Whether the server forgets its holders and its keep times, so that a scheduled job may also run again. */
-    static boolean losesTable(Cell cell) {
-        return cell.fault() == Fault.SERVER_RESTARTS && cell.layout() == Layout.IN_MEMORY;
+    private static boolean losesTable(Cell cell) {
+        return cell.fault() == Fault.SERVER_CRASHES && cell.layout() == Layout.IN_MEMORY;
     }
 
     private static <T> Optional<T> when(boolean applies, T value) {

@@ -1,47 +1,97 @@
 package io.flomd.network.matrix;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.flomd.network.matrix.Timers.CRASH_DELAY;
+import static io.flomd.network.matrix.Timers.HANDOVER;
+import static io.flomd.network.matrix.Timers.KEEPALIVE;
+import static io.flomd.network.matrix.Timers.KILL_AFTER;
+import static io.flomd.network.matrix.Timers.LEADER_REPLACED;
+import static io.flomd.network.matrix.Timers.LOSS_GRACE;
+import static io.flomd.network.matrix.Timers.NODE_FAILURE;
+import static io.flomd.network.matrix.Timers.SESSION;
+import static io.flomd.network.matrix.Timers.SILENT_STOP;
+import static io.flomd.network.matrix.Timers.STOP_GRACE;
 
 import io.flomd.network.ClusterNodes.Layout;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Reads the promises from the table of failures in guarantees.md. */
+/** Selects the row of the table of failures in guarantees.md for each cell and client, and derives its times. */
 final class FailureTable {
-    private static final Pattern SECONDS = Pattern.compile("(\\d+) s");
+    /** Takes the place of the time to stop if the holder keeps its lock. */
+    private static final long KEEPS = -1;
 
-    /** The time that a resumed holder gets to stop. It is flom's default for {@code --kill-after}. */
-    private static final long RESUMED_MILLIS = 5_000;
+    private static final Row OTHER_NODE = Row.keeping("Another node fails, even the leader.", "any");
+    private static final Row FIREWALL = new Row(
+            "A firewall blocks the leader, and the client uses another node or port.", "any", KEEPS, LEADER_REPLACED);
 
-    private final List<List<String>> rows;
+    private FailureTable() {}
 
-    FailureTable() throws IOException {
-        rows = Files.readAllLines(Path.of("src/docs/guarantees.md")).stream()
-                .dropWhile(line -> !line.equals("## Failures"))
-                .dropWhile(line -> !line.startsWith("|"))
-                .takeWhile(line -> line.startsWith("|"))
-                .map(line -> Arrays.stream(line.split("\\|", -1))
-                        .skip(1)
-                        .map(String::strip)
-                        .toList())
-                .toList();
+    /** One row, with times in milliseconds. */
+    private record Row(String failure, String session, long stop, long next) {
+        static Row keeping(String failure, String session) {
+            return new Row(failure, session, KEEPS, HANDOVER);
+        }
     }
 
-    Promise promise(Cell cell, Client client) {
+    static Promise promise(Cell cell, Client client) {
+        Row row = row(cell, client);
+        boolean keeps = row.stop == KEEPS;
+        // A lock that is changing hands can go to a client of the failing node.
+        long next = keeps && cell.moment().isHandover() ? NODE_FAILURE : row.next;
+        return new Promise(
+                keeps || cell.fault().isPlanned() || cell.moment() == Moment.STARTING,
+                keeps ? SILENT_STOP : row.stop,
+                1_000 * seconds(next),
+                Exemptions.fencing(cell, client).isPresent());
+    }
+
+    /** Returns the line that guarantees.md must contain. */
+    static String line(Cell cell, Client client) {
+        Row row = row(cell, client);
+        boolean keeps = row.stop == KEEPS;
+        String stop = seconds(row.stop) + (cell.fault() == Fault.CLIENT_FROZEN ? " s after it resumes" : " s");
+        String next = seconds(row.next) + (cell.fault().isOutage() ? " s after the outage " : " s ");
+        return "| %s | %s | %s | %s| %s |"
+                .formatted(
+                        row.failure,
+                        row.session,
+                        keeps ? "keeps its lock" : stop,
+                        keeps && row.next == HANDOVER ? "" : next,
+                        promise(cell, client).needsFencing() ? "needed" : "no");
+    }
+
+    private static long seconds(long millis) {
+        return (millis + 999) / 1_000;
+    }
+
+    private static Row row(Cell cell, Client client) {
+        if (cell.fault().isPlanned() && cell.moment() == Moment.ENDING && client.hasLease()) {
+            // The release reaches no server, so the lease must expire.
+            return new Row("A job ends just after a persistent server was stopped.", "lease", KEEPS, SESSION);
+        }
         return switch (cell.fault()) {
-            case CLIENT_KILLED -> read("client is killed", cell, client);
-            case CLIENT_FROZEN -> read("client is frozen", cell, client);
-            case CLIENT_UNPLUGGED, CLIENT_MUTED -> read("client is cut off", cell, client);
-            case REVOCATION -> read("revokes", cell, client);
-            case PROXY_DIES -> read("proxy dies", cell, client);
-            case FOLLOWER_STOPPED, LEADER_STOPPED -> read("node is stopped", cell, client);
-            case SERVER_RESTARTS ->
-                read(cell.layout() == Layout.IN_MEMORY ? "server restarts" : "node is killed", cell, client);
+            case CLIENT_KILLED -> clientKilled(cell, client);
+            case CLIENT_FROZEN -> clientFrozen(cell, client);
+            case CLIENT_UNPLUGGED, CLIENT_MUTED ->
+                leaseExpires("The client is cut off from the network.", client, SILENT_STOP, KEEPALIVE);
+            case REVOCATION -> new Row("An operator revokes the lock.", "any", KILL_AFTER, HANDOVER);
+            case PROXY_DIES -> leaseSurvives("A proxy dies.", client, KILL_AFTER, HANDOVER);
+            case SERVER_CRASHES ->
+                cell.layout() == Layout.IN_MEMORY
+                        ? new Row("A standalone server restarts.", "any", SILENT_STOP, HANDOVER)
+                        : leaseSurvives("A persistent server crashes and restarts.", client, SILENT_STOP, LOSS_GRACE);
+            case RESTART -> leaseSurvives("A persistent server is restarted.", client, KILL_AFTER, STOP_GRACE);
+            case UPGRADE, REBOOT ->
+                leaseExpires(
+                        "A persistent server is stopped for a reboot or a slow upgrade.",
+                        client,
+                        KILL_AFTER,
+                        STOP_GRACE);
+            case DISK_PAUSES ->
+                Row.keeping(
+                        "The disk of a persistent server pauses for " + Outage.DISK_PAUSE.toSeconds() + " s.", "any");
+            case DISK_FILLS ->
+                leaseExpires("The disk of a persistent server is full.", client, SILENT_STOP, LOSS_GRACE);
+            case FOLLOWER_STOPPED, LEADER_STOPPED ->
+                leaseSurvives("The client's node is stopped without a drain.", client, KILL_AFTER, STOP_GRACE);
             case FOLLOWER_KILLED,
                     FOLLOWER_FROZEN,
                     FOLLOWER_LOSES_POWER,
@@ -50,45 +100,57 @@ final class FailureTable {
                     LEADER_KILLED,
                     LEADER_FROZEN,
                     LEADER_LOSES_POWER,
-                    LEADER_MUTED -> read("node is killed", cell, client);
-            case FOLLOWER_DISK_HANGS,
-                    LEADER_DISK_HANGS,
-                    LEADER_PORT_BLOCKED,
-                    FOLLOWER_REVERTED,
-                    RESTORE_DRILL,
-                    REMOVAL_DURING_ELECTION -> read("Another node", cell, client);
+                    LEADER_MUTED ->
+                leaseSurvives(
+                        "The client's node is killed, frozen or cut off, or its disk hangs.",
+                        client,
+                        SILENT_STOP,
+                        NODE_FAILURE);
+            case FOLLOWER_DISK_HANGS, LEADER_DISK_HANGS, FOLLOWER_REVERTED, RESTORE_DRILL, REMOVAL_DURING_ELECTION ->
+                OTHER_NODE;
+            case FIREWALL_CLUSTER_IN, FIREWALL_CLUSTER_OUT, FIREWALL_ALL_IN, FIREWALL_ALL_OUT -> FIREWALL;
+            case FIREWALL_LOCK_IN, FIREWALL_LOCK_OUT -> client.usesHttp() ? FIREWALL : ownPortBlocked(cell, client);
+            case FIREWALL_HTTP_IN, FIREWALL_HTTP_OUT -> client.usesHttp() ? ownPortBlocked(cell, client) : FIREWALL;
         };
     }
 
-    private Promise read(String failure, Cell cell, Client client) {
-        String route = cell.proxied() ? "connection through .*" : "direct connection";
+    private static Row clientKilled(Cell cell, Client client) {
+        String failure = "The client is killed with its job.";
         // A client that is killed with an unread grant or response resets its connection.
-        String lease = client.attachesLease() && !cell.proxied() && cell.moment() == Moment.HOLDING
-                ? ".attached lease.*"
-                : "other lease";
-        String session = client.hasLease() ? "any|lease|" + lease : "any|connection|" + route;
-        List<List<String>> found = rows.stream()
-                .filter(row -> row.get(0).contains(failure) && row.get(1).matches(session))
-                .toList();
-        assertThat(found)
-                .as("the rows of guarantees.md for '%s' and '%s'", failure, session)
-                .hasSize(1);
-        List<String> row = found.get(0);
-        if (row.get(2).equals("keeps its lock")) {
-            return Promise.UNAFFECTED;
+        if (client.attachesLease() && !cell.proxied() && cell.moment() == Moment.HOLDING) {
+            return new Row(failure, "[attached lease](#crashed-holders)", 0, CRASH_DELAY + HANDOVER);
         }
-        return new Promise(
-                false,
-                row.get(2).equals("when it resumes") ? RESUMED_MILLIS : millis(row.get(2)),
-                row.get(3).equals("when the server is up") ? 0 : millis(row.get(3)),
-                row.get(4).equals("needed"));
+        return client.hasLease()
+                ? new Row(failure, "other lease", 0, SESSION)
+                : new Row(failure, "connection", 0, HANDOVER);
     }
 
-    private static long millis(String text) {
-        Matcher figure = SECONDS.matcher(text);
-        assertThat(figure.matches())
-                .as("'%s' in guarantees.md is a time such as '29 s'", text)
-                .isTrue();
-        return 1_000 * Long.parseLong(figure.group(1));
+    private static Row clientFrozen(Cell cell, Client client) {
+        String failure = "The client is frozen.";
+        if (client.hasLease()) {
+            return new Row(failure, "lease", KILL_AFTER, SESSION);
+        }
+        return cell.proxied()
+                ? new Row(failure, "connection through a proxy or NAT", KILL_AFTER, KEEPALIVE)
+                : Row.keeping(failure, "direct connection");
+    }
+
+    private static Row ownPortBlocked(Cell cell, Client client) {
+        // A job that starts now has no session yet, so it simply uses another node.
+        return cell.moment() == Moment.STARTING
+                ? FIREWALL
+                : leaseSurvives("A firewall blocks the client's port on its node.", client, SILENT_STOP, KEEPALIVE);
+    }
+
+    /** Returns the row of a failure that a lease survives. The times are those of a connection. */
+    private static Row leaseSurvives(String failure, Client client, long stop, long next) {
+        return client.hasLease() ? Row.keeping(failure, "lease") : new Row(failure, "connection", stop, next);
+    }
+
+    /** Returns the row of a failure that outlasts a lease. The times are those of a connection. */
+    private static Row leaseExpires(String failure, Client client, long stop, long next) {
+        return client.hasLease()
+                ? new Row(failure, "lease", SILENT_STOP, SESSION)
+                : new Row(failure, "connection", stop, next);
     }
 }

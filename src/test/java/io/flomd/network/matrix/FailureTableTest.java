@@ -3,19 +3,34 @@ package io.flomd.network.matrix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the table of failures in guarantees.md and the matrix agree. */
+/** Tests that the manual and the matrix agree. */
 class FailureTableTest {
     @Test
-    void coversEveryCellAndAsksForFencingOnlyWhereReasonIsListed() throws IOException {
-        FailureTable table = new FailureTable();
-        for (Cell cell : Cell.all()) {
-            for (Client client : Client.values()) {
-                assertThat(table.promise(cell, client).needsFencing())
-                        .as("%s needs fencing in %s", client, cell.name())
-                        .isEqualTo(Exemptions.fencing(cell, client).isPresent());
-            }
-        }
+    void manualHasExactlyTheRowsThatCellsDerive() throws IOException {
+        List<String> documented = Files.readAllLines(Path.of("src/docs/guarantees.md")).stream()
+                .dropWhile(line -> !line.startsWith("| Failure |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .skip(2)
+                .toList();
+        List<String> derived = Cell.all().stream()
+                .flatMap(cell -> cell.clients().stream().map(client -> FailureTable.line(cell, client)))
+                .distinct()
+                .toList();
+        assertThat(documented).containsExactlyInAnyOrderElementsOf(derived);
+    }
+
+    @Test
+    void clientTimersAreDefaultsOfCommand() {
+        assertThat(Path.of("src/docs/flom.md"))
+                .content(StandardCharsets.UTF_8)
+                .contains(
+                        "TERM and KILL. Default: " + Timers.KILL_AFTER / 1_000 + "s.",
+                        "its TTL (" + Timers.SESSION / 1_000 + "s if omitted)");
     }
 }

@@ -12,7 +12,12 @@ enum Fault {
     CLIENT_MUTED(Target.CLIENT),
     REVOCATION(Target.CLIENT),
     PROXY_DIES(Target.PROXY),
-    SERVER_RESTARTS(Target.ONLY_SERVER),
+    SERVER_CRASHES(Target.ONLY_SERVER),
+    RESTART(Target.PERSISTENT_SERVER),
+    UPGRADE(Target.PERSISTENT_SERVER),
+    REBOOT(Target.PERSISTENT_SERVER),
+    DISK_PAUSES(Target.PERSISTENT_SERVER),
+    DISK_FILLS(Target.PERSISTENT_SERVER),
     FOLLOWER_KILLED(Target.FOLLOWER),
     FOLLOWER_FROZEN(Target.FOLLOWER),
     FOLLOWER_LOSES_POWER(Target.FOLLOWER),
@@ -26,7 +31,14 @@ enum Fault {
     LEADER_STOPPED(Target.LEADER),
     FOLLOWER_DISK_HANGS(Target.OTHER_NODE),
     LEADER_DISK_HANGS(Target.OTHER_NODE),
-    LEADER_PORT_BLOCKED(Target.OTHER_NODE),
+    FIREWALL_CLUSTER_IN(Target.OTHER_NODE),
+    FIREWALL_CLUSTER_OUT(Target.OTHER_NODE),
+    FIREWALL_ALL_IN(Target.OTHER_NODE),
+    FIREWALL_ALL_OUT(Target.OTHER_NODE),
+    FIREWALL_LOCK_IN(Target.CLIENT_PORT),
+    FIREWALL_LOCK_OUT(Target.CLIENT_PORT),
+    FIREWALL_HTTP_IN(Target.CLIENT_PORT),
+    FIREWALL_HTTP_OUT(Target.CLIENT_PORT),
     FOLLOWER_REVERTED(Target.OTHER_NODE),
     RESTORE_DRILL(Target.OTHER_NODE),
     REMOVAL_DURING_ELECTION(Target.OTHER_NODE);
@@ -36,8 +48,11 @@ enum Fault {
         CLIENT,
         PROXY,
         ONLY_SERVER,
+        PERSISTENT_SERVER,
         FOLLOWER,
         LEADER,
+        /** A port on which the leader serves its clients. */
+        CLIENT_PORT,
         OTHER_NODE
     }
 
@@ -45,6 +60,37 @@ enum Fault {
 
     Fault(Target target) {
         this.target = target;
+    }
+
+    /** Whether an administrator stops the only server on purpose. Every holder must survive that. */
+    boolean isPlanned() {
+        return this == RESTART || this == UPGRADE || this == REBOOT;
+    }
+
+    /** Whether no server can serve until {@link Outage#end} is called. */
+    boolean isOutage() {
+        return target == Target.ONLY_SERVER || target == Target.PERSISTENT_SERVER;
+    }
+
+    /** Whether the outage is short enough for a lease. */
+    boolean isShortOutage() {
+        return this == SERVER_CRASHES || this == RESTART || this == DISK_PAUSES;
+    }
+
+    boolean isFirewall() {
+        return name().startsWith("FIREWALL_");
+    }
+
+    /** Returns the moments at which the fault strikes. */
+    List<Moment> moments() {
+        if (target == Target.PERSISTENT_SERVER) {
+            return List.of(Moment.HOLDING, Moment.STARTING, Moment.ENDING);
+        } else if (this == FIREWALL_CLUSTER_IN) {
+            return List.of(Moment.HOLDING, Moment.STARTING, Moment.GRANT, Moment.RELEASE);
+        }
+        return isFirewall()
+                ? List.of(Moment.HOLDING, Moment.STARTING)
+                : List.of(Moment.HOLDING, Moment.GRANT, Moment.RELEASE);
     }
 
     /** Causes the fault. */
@@ -65,18 +111,19 @@ enum Fault {
                         "add table ip fault; add chain ip fault out { type filter hook output priority 0; policy drop; }");
             case REVOCATION -> holders.forEach(job -> site.revoke(job.awaitToken()));
             case PROXY_DIES -> site.replaceProxy();
-            case SERVER_RESTARTS -> {
-                nodes.kill(node);
-                nodes.start(node);
+            case REBOOT -> {
+                nodes.stop(node);
+                nodes.isolate(nodes.host(node));
             }
-            case FOLLOWER_KILLED, LEADER_KILLED -> nodes.kill(node);
+            case DISK_FILLS -> new Outage(site).fillDisk();
+            case SERVER_CRASHES, FOLLOWER_KILLED, LEADER_KILLED -> nodes.kill(node);
             case FOLLOWER_FROZEN, LEADER_FROZEN -> nodes.freeze(node);
             case FOLLOWER_LOSES_POWER, LEADER_LOSES_POWER -> {
                 nodes.isolate(nodes.host(node));
                 nodes.kill(node);
             }
             case FOLLOWER_MUTED, LEADER_MUTED -> nodes.others(node).forEach(other -> nodes.cut(node, other));
-            case FOLLOWER_STOPPED, LEADER_STOPPED -> nodes.stop(node);
+            case RESTART, UPGRADE, FOLLOWER_STOPPED, LEADER_STOPPED -> nodes.stop(node);
             case FOLLOWER_DISK_HANGS ->
                 site.hangDisk(nodes.others(node, nodes.leader()).get(0));
             case LEADER_DISK_HANGS -> site.hangDisk(nodes.leader());
@@ -87,13 +134,15 @@ enum Fault {
                 nodes.kill(leader);
                 site.remove(leader);
             }
-            case OWN_DISK_HANGS -> site.hangDisk(node);
-            case LEADER_PORT_BLOCKED ->
-                nodes.host(nodes.leader())
-                        .run(
-                                "nft",
-                                "add table ip fault; add chain ip fault in { type filter hook input priority 0; };"
-                                        + " add rule ip fault in tcp dport 28016 drop");
+            case DISK_PAUSES, OWN_DISK_HANGS -> site.hangDisk(node);
+            case FIREWALL_CLUSTER_IN -> Firewall.CLUSTER.blockIncoming(nodes.host(nodes.leader()));
+            case FIREWALL_CLUSTER_OUT -> Firewall.CLUSTER.blockOutgoing(nodes.host(nodes.leader()));
+            case FIREWALL_ALL_IN -> Firewall.ALL.blockIncoming(nodes.host(nodes.leader()));
+            case FIREWALL_ALL_OUT -> Firewall.ALL.blockOutgoing(nodes.host(nodes.leader()));
+            case FIREWALL_LOCK_IN -> Firewall.LOCK.blockIncoming(nodes.host(node));
+            case FIREWALL_LOCK_OUT -> Firewall.LOCK.blockOutgoing(nodes.host(node));
+            case FIREWALL_HTTP_IN -> Firewall.HTTP.blockIncoming(nodes.host(node));
+            case FIREWALL_HTTP_OUT -> Firewall.HTTP.blockOutgoing(nodes.host(node));
         }
     }
 }

@@ -6,13 +6,12 @@ import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -27,6 +26,8 @@ class FaultMatrixIT {
             "|",
             "three-nodes/direct/follower-loses-power/holding",
             "three-nodes/direct/leader-disk-hangs/holding",
+            "one-node/direct/disk-pauses/holding",
+            "one-node/proxy/proxy-dies/holding",
             "in-memory/direct/client-killed/holding");
 
     private static final String SELECTION = System.getProperty("matrix", FIXED_PART);
@@ -40,7 +41,18 @@ class FaultMatrixIT {
     @Execution(ExecutionMode.CONCURRENT)
     Stream<DynamicTest> jobsBehaveAsPromisedAfterFault(@TempDir Path root) throws IOException {
         SystemRequirements.requireNamespaces(
-                "ip", "bridge", "ss", "sysctl", "nft", "curl", "haproxy", "gcc", "python3", "node");
+                "ip",
+                "bridge",
+                "ss",
+                "sysctl",
+                "nft",
+                "curl",
+                "haproxy",
+                "gcc",
+                "python3",
+                "node",
+                "mount",
+                "fallocate");
         Pattern selection = Pattern.compile(SELECTION.equals("all") ? ".*" : SELECTION);
         List<Cell> cells = Cell.all().stream()
                 .filter(cell -> selection.matcher(cell.name()).find())
@@ -55,20 +67,7 @@ class FaultMatrixIT {
                                 DynamicTest.dynamicTest(cell.name(), () -> run(cell, SEED + round, programs, root))));
     }
 
-    /**
-     * The manual's times are for one failure, and an election on an overloaded machine is a second one. A cell whose
-     * only violation is a late start after such an election therefore runs once more, against the same times.
-     */
     private void run(Cell cell, long seed, Programs programs, Path root) throws IOException {
-        Outcome outcome = runOnce(cell, seed, programs, root);
-        if (outcome.delayedByElection()) {
-            System.out.println("Repeating " + cell.name() + ", because its cluster held an extra election.");
-            outcome = runOnce(cell, seed, programs, root);
-        }
-        assertThat(outcome.violations()).as("%s", outcome.details()).isEmpty();
-    }
-
-    private Outcome runOnce(Cell cell, long seed, Programs programs, Path root) throws IOException {
         String options = "-Dmatrix=" + cell.name() + " -Dseed=" + seed;
         Path folder = Files.createTempDirectory(root, "");
         Deployment site = null;
@@ -76,12 +75,12 @@ class FaultMatrixIT {
             Trial trial;
             synchronized (starting) {
                 site = new Deployment(cell, folder, programs);
-                trial = new Trial(cell, site, new FailureTable());
-                trial.lineUp(programs, folder);
+                trial = new Trial(cell, site, programs, folder);
+                trial.lineUp();
                 trial.strike(new Random(options.hashCode()));
             }
             trial.watch();
-            return evaluate(cell, site, trial, options);
+            evaluate(cell, trial, options);
         } finally {
             if (site != null) {
                 site.close();
@@ -89,20 +88,14 @@ class FaultMatrixIT {
         }
     }
 
-    private static Outcome evaluate(Cell cell, Deployment site, Trial trial, String options) {
-        StringBuilder report = new StringBuilder(options);
-        Set<Violation> found = EnumSet.noneOf(Violation.class);
-        for (Client client : Client.values()) {
-            report.append('\n').append(trial.describe(client));
-            found.addAll(trial.violations(client));
-        }
+    /** A cell with exactly its expected failures is reported as skipped, so that it never counts as a success. */
+    private static void evaluate(Cell cell, Trial trial, String options) {
+        Verdict verdict = new Verdict(trial.findings(), KnownDefect.expectedIn(cell));
+        String report = options + "\n" + trial.describe() + "\n  " + verdict;
         System.out.println(report);
-        if (Exemptions.losesTable(cell)) {
-            found.remove(Violation.RAN_TWICE);
-        }
-        boolean onlyLate = found.equals(Set.of(Violation.RESUMED_LATE));
-        return new Outcome(found, onlyLate && site.hadExtraElection(), report + "\n" + trial.output());
+        assertThat(trial.serverViolations().isEmpty() && verdict.isAsExpected())
+                .withFailMessage(() -> report + "\n" + trial.output())
+                .isTrue();
+        Assumptions.assumeTrue(verdict.found().isEmpty(), "expected failures: " + verdict.expected());
     }
-
-    private record Outcome(Set<Violation> violations, boolean delayedByElection, String details) {}
 }

@@ -48,6 +48,7 @@ class HealthyJobsIT {
                     programs.command(client, site.holderServers()),
                     folder.resolve(Cell.word(client))));
         }
+        jobs.forEach(Job::start);
         jobs.forEach(Job::awaitToken);
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,27 +30,53 @@ final class Job {
     private final Path file;
     private final String[] command;
     private RunningProcess process;
-    private long launchedMillis = System.currentTimeMillis();
+    private long launchedMillis;
+    private int earlierAttempts;
+    private String firstOutput = "";
 
     Job(Host host, List<String> client, Path file) throws IOException {
         this.host = host;
         this.file = Files.createFile(file);
         command = Stream.concat(client.stream(), Stream.of(file.toString())).toArray(String[]::new);
+    }
+
+    /** Starts the client, or lets an application that has booted ask for its lock. */
+    void start() {
+        launchedMillis = System.currentTimeMillis();
+        if (!gate().toFile().delete()) {
+            process = host.start(command);
+        }
+    }
+
+    /** Starts the Spring application, which then waits for {@link #start}. */
+    void bootApplication() throws IOException {
+        Files.createFile(gate());
         process = host.start(command);
+        process.await("that it has booted", START_LIMIT, "booted"::equals);
+    }
+
+    private Path gate() {
+        return Path.of(file + ".gate");
     }
 
     /** Starts the client again if it has exited without running its job, and was started at least this long ago. */
     void retryAfter(Duration interval) {
         long now = System.currentTimeMillis();
         if (hasExited() && !hasStarted() && now - launchedMillis >= interval.toMillis()) {
-            launchedMillis = now;
-            process = host.start(command);
+            if (earlierAttempts++ == 0) {
+                firstOutput = process.text() + "\nlast attempt: ";
+            }
+            start();
         }
     }
 
     /** Tells the job to finish after its next step. */
-    void finish() throws IOException {
-        Files.writeString(Path.of(file + ".finish"), "");
+    void finish() {
+        try {
+            Files.writeString(Path.of(file + ".finish"), "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     boolean hasStarted() {
@@ -78,12 +105,22 @@ final class Job {
                 .results()
                 .map(step -> Long.valueOf(step.group(1)))
                 .toList();
-        return new Trace(steps, text.endsWith("done\n"), status);
+        return new Trace(steps, text.endsWith("done\n"), status, earlierAttempts);
+    }
+
+    /** Returns when the client's running process will exit, in epoch milliseconds. */
+    CompletableFuture<Long> exitMillis() {
+        return process.process().onExit().thenApply(ended -> System.currentTimeMillis());
+    }
+
+    /** Returns what the client's current process has printed. */
+    String message() {
+        return process.text();
     }
 
     /** Returns what the client has printed, to explain a failure. */
     String output() {
-        return file.getFileName() + ": " + process.text();
+        return file.getFileName() + ": " + firstOutput + process.text();
     }
 
     private String written() {

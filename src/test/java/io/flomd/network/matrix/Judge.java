@@ -1,21 +1,27 @@
 package io.flomd.network.matrix;
 
 import java.util.EnumSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Judges a holder and its successor only by what they wrote and how they exited. Times are in epoch milliseconds.
- *
- * @param stopFrom when the holder's time to stop begins: at the fault, or when a frozen holder resumes
- * @param nextFrom when the successor's time to start begins: at the fault, or when a restarted server is up
- */
-record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
+/** Judges a holder and its successor only by what they wrote and how they exited. Times are in epoch milliseconds. */
+record Judge(Promise promise, Moment moment, Timeline timeline) {
     /** The time that is added to the manual's figures for a busy machine. It never excuses a forbidden overlap. */
     static final long SLACK_MILLIS = 5_000;
 
-    /** A lease must survive a restart of this length. With default timers, a client may give up after 14 seconds. */
-    private static final long RESTART_MILLIS = 10_000;
+    /** The time in which the replacement of a failed waiter starts its process, beside those of the other clients. */
+    private static final long RELAUNCH_MILLIS = 30_000;
+
+    /** Judges the only server by the length of its outage, which is empty if it never served again. */
+    static Set<Violation> outage(Fault fault, OptionalLong millis) {
+        if (millis.isEmpty()) {
+            return Set.of(Violation.NEVER_RECOVERED);
+        }
+        return fault.isShortOutage() && millis.getAsLong() > Timers.BRIDGED_OUTAGE
+                ? Set.of(Violation.RESTARTED_LATE)
+                : Set.of();
+    }
 
     /** Returns for how many milliseconds the earlier job still worked after the later one had started. */
     static long overlap(Trace one, Trace other) {
@@ -28,16 +34,34 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
     /** Judges a holder whose successor waits for the lock. */
     Set<Violation> queued(Trace holder, Trace next) {
         Set<Violation> found = common(holder, next);
-        long due = nextFrom + promise.nextMillis();
-        if (wasStillWaiting(holder)) {
-            due = Math.max(due, holder.last());
+        // During a handover, the successor may already hold the lock when the fault strikes, and share a holder's fate.
+        boolean mayLoseLock = moment.isHandover()
+                && !promise.mustSurvive()
+                && next.ran()
+                && next.first() < timeline.stopFrom() + SLACK_MILLIS;
+        if (next.gaveUp()
+                || (next.ran() && !next.reportedSuccess() && !mayLoseLock)
+                || (promise.mustSurvive() && holder.gaveUp())) {
+            found.add(Violation.WAITER_FAILED);
         }
         if (!next.ran()) {
             found.add(Violation.NEVER_RESUMED);
-        } else if (!promise.keepsLock() && next.first() > due + SLACK_MILLIS) {
+        } else if (next.first() > due(holder, next) + SLACK_MILLIS) {
             found.add(Violation.RESUMED_LATE);
         }
         return found;
+    }
+
+    private long due(Trace holder, Trace next) {
+        long due = timeline.nextDue(promise);
+        if (survived(holder) || wasStillWaiting(holder)) {
+            due = Math.max(due, holder.last() + Timers.HANDOVER);
+        }
+        return next.gaveUp() ? Math.max(due, timeline.nextFrom() + RELAUNCH_MILLIS) : due;
+    }
+
+    private boolean survived(Trace holder) {
+        return promise.mustSurvive() && holder.ran() && holder.reportedSuccess();
     }
 
     /** Judges two hosts that run a crontab line in the same period. */
@@ -46,8 +70,12 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
         if (holder.ran() && next.ran() && !mayRunAgain) {
             found.add(Violation.RAN_TWICE);
         }
-        if (Stream.of(holder, next).allMatch(job -> !job.ran() && job.status().orElse(0) == 0)) {
-            found.add(Violation.SKIPPED_SILENTLY);
+        if (!holder.ran() && !next.ran()) {
+            boolean isSilent =
+                    Stream.of(holder, next).allMatch(job -> job.status().orElse(0) == 0);
+            found.add(isSilent ? Violation.SKIPPED_SILENTLY : Violation.SKIPPED);
+        } else if (!holder.ran() && !next.reportedSuccess()) {
+            found.add(Violation.LOST_LOCK);
         }
         return found;
     }
@@ -64,11 +92,12 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
         if (holder.reportedSuccess() && (overlaps || !holder.done())) {
             found.add(Violation.FALSE_SUCCESS);
         }
-        if (promise.keepsLock()) {
-            if (!holder.reportedSuccess() && nextFrom - stopFrom <= RESTART_MILLIS) {
-                found.add(Violation.LOST_LOCK);
-            }
-        } else if (holder.last() > stopFrom + promise.stopMillis() + SLACK_MILLIS
+        if (promise.mustSurvive() && !holder.reportedSuccess()) {
+            found.add(Violation.LOST_LOCK);
+        }
+        if (moment != Moment.STARTING
+                && !survived(holder)
+                && holder.last() > timeline.stopFrom() + promise.stopMillis() + SLACK_MILLIS
                 && (overlaps || !wasStillWaiting(holder))) {
             found.add(Violation.STOPPED_LATE);
         }
@@ -77,6 +106,9 @@ record Judge(Promise promise, Moment moment, long stopFrom, long nextFrom) {
 
     /** Whether the fault struck before the grant, and the holder then got a valid lock, such as from another node. */
     private boolean wasStillWaiting(Trace holder) {
-        return moment == Moment.GRANT && holder.ran() && holder.first() > stopFrom && holder.reportedSuccess();
+        return moment == Moment.GRANT
+                && holder.ran()
+                && holder.first() > timeline.stopFrom()
+                && holder.reportedSuccess();
     }
 }

@@ -4,22 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests the judge with invented traces, in which the fault strikes at time 0. */
 class JudgeTest {
+    private static final Timeline AT_ZERO = new Timeline(0, 0, 0);
+    private static final Promise SURVIVAL = new Promise(true, 29_000, 1_000, false);
+    private static final Trace GAVE_UP = new Trace(List.of(), false, OptionalInt.of(99), 0);
     private static final Promise HANDOVER = new Promise(false, 29_000, 45_000, false);
-    private static final Judge SAFE = new Judge(HANDOVER, Moment.HOLDING, 0, 0);
-    private static final Judge FENCED = new Judge(new Promise(false, 5_000, 1_000, true), Moment.HOLDING, 0, 0);
-    private static final Judge KEEPING = new Judge(Promise.UNAFFECTED, Moment.HOLDING, 0, 0);
-    private static final Trace SKIPPED = new Trace(List.of(), false, OptionalInt.of(0));
+    private static final Judge SAFE = new Judge(HANDOVER, Moment.HOLDING, AT_ZERO);
+    private static final Judge FENCED = new Judge(new Promise(false, 5_000, 1_000, true), Moment.HOLDING, AT_ZERO);
+    private static final Judge KEEPING = new Judge(SURVIVAL, Moment.HOLDING, AT_ZERO);
+    private static final Trace SKIPPED = new Trace(List.of(), false, OptionalInt.of(0), 0);
 
     private static Trace lostAt(long last) {
-        return new Trace(List.of(-1_000L, last), false, OptionalInt.of(99));
+        return new Trace(List.of(-1_000L, last), false, OptionalInt.of(99), 0);
     }
 
     private static Trace completed(Long... steps) {
-        return new Trace(List.of(steps), true, OptionalInt.of(0));
+        return new Trace(List.of(steps), true, OptionalInt.of(0), 0);
     }
 
     @Test
@@ -42,7 +46,7 @@ class JudgeTest {
 
     @Test
     void reportsSuccessAfterLoss() {
-        Trace cutShort = new Trace(List.of(-1L), false, OptionalInt.of(0));
+        Trace cutShort = new Trace(List.of(-1L), false, OptionalInt.of(0), 0);
         assertThat(SAFE.queued(cutShort, completed(10L))).containsExactly(Violation.FALSE_SUCCESS);
         assertThat(FENCED.queued(completed(-1L, 20L), completed(10L))).containsExactly(Violation.FALSE_SUCCESS);
     }
@@ -50,28 +54,77 @@ class JudgeTest {
     @Test
     void requiresUnaffectedHolderToSucceedAndHandOver() {
         assertThat(KEEPING.queued(completed(-1L, 60_000L), completed(60_010L))).isEmpty();
-        assertThat(KEEPING.queued(lostAt(10), SKIPPED)).containsExactly(Violation.NEVER_RESUMED, Violation.LOST_LOCK);
-    }
-
-    @Test
-    void excusesLostLeaseWhenRestartIsSlow() {
-        Judge judge = new Judge(Promise.UNAFFECTED, Moment.HOLDING, 0, 15_000);
-        assertThat(judge.queued(lostAt(14_000), completed(34_000L))).isEmpty();
+        assertThat(KEEPING.queued(lostAt(10), Trace.ABSENT))
+                .containsExactly(Violation.NEVER_RESUMED, Violation.LOST_LOCK);
     }
 
     @Test
     void acceptsEitherOrderWhenFaultStrikesBeforeGrant() {
-        Judge judge = new Judge(HANDOVER, Moment.GRANT, 0, 0);
+        Judge judge = new Judge(HANDOVER, Moment.GRANT, AT_ZERO);
         assertThat(judge.queued(completed(2_000L, 60_000L), completed(10L))).isEmpty();
         assertThat(judge.queued(completed(2_000L, 60_000L), completed(60_010L))).isEmpty();
     }
 
     @Test
-    void requiresScheduledJobToRunOnceOrFail() {
+    void requiresScheduledJobToRunOnce() {
         assertThat(SAFE.scheduled(completed(-1L), SKIPPED, false)).isEmpty();
         assertThat(SAFE.scheduled(lostAt(10), SKIPPED, false)).isEmpty();
         assertThat(SAFE.scheduled(completed(-1L), completed(10L), true)).isEmpty();
         assertThat(SAFE.scheduled(completed(-1L), completed(10L), false)).containsExactly(Violation.RAN_TWICE);
         assertThat(SAFE.scheduled(SKIPPED, SKIPPED, false)).containsExactly(Violation.SKIPPED_SILENTLY);
+    }
+
+    @Test
+    void reportsLostNightDespiteMessage() {
+        assertThat(SAFE.scheduled(GAVE_UP, GAVE_UP, false)).containsExactly(Violation.SKIPPED);
+        assertThat(SAFE.scheduled(GAVE_UP, completed(10L), false)).isEmpty();
+        assertThat(SAFE.scheduled(SKIPPED, lostAt(10), false)).containsExactly(Violation.LOST_LOCK);
+    }
+
+    @Test
+    void reportsLostLeaseHoweverLongRestartTakes() {
+        Judge judge = new Judge(new Promise(true, 29_000, 30_000, false), Moment.HOLDING, new Timeline(0, 180_000, 0));
+        assertThat(judge.queued(lostAt(24_000), completed(210_000L))).containsExactly(Violation.LOST_LOCK);
+        assertThat(judge.queued(lostAt(35_000), completed(216_000L)))
+                .containsExactly(Violation.STOPPED_LATE, Violation.RESUMED_LATE, Violation.LOST_LOCK);
+    }
+
+    @Test
+    void reportsServerThatReturnsLateOrNever() {
+        assertThat(Judge.outage(Fault.RESTART, OptionalLong.of(14_000))).isEmpty();
+        assertThat(Judge.outage(Fault.RESTART, OptionalLong.of(14_001))).containsExactly(Violation.RESTARTED_LATE);
+        assertThat(Judge.outage(Fault.REBOOT, OptionalLong.of(190_000))).isEmpty();
+        assertThat(Judge.outage(Fault.DISK_FILLS, OptionalLong.empty())).containsExactly(Violation.NEVER_RECOVERED);
+    }
+
+    @Test
+    void reportsFailedWaiterAndStillJudgesItsReplacement() {
+        Trace replaced = new Trace(List.of(20_000L), true, OptionalInt.of(0), 1);
+        assertThat(SAFE.queued(lostAt(10), replaced)).containsExactly(Violation.WAITER_FAILED);
+        assertThat(SAFE.queued(lostAt(20_001), replaced)).containsExactly(Violation.OVERLAP, Violation.WAITER_FAILED);
+        assertThat(KEEPING.queued(GAVE_UP, completed(10L))).containsExactly(Violation.WAITER_FAILED);
+    }
+
+    @Test
+    void reportsSuccessorThatFailsUnlessFaultStruckItAsHolder() {
+        Trace failed = new Trace(List.of(10L), true, OptionalInt.of(99), 0);
+        assertThat(SAFE.queued(lostAt(0), failed)).containsExactly(Violation.WAITER_FAILED);
+        assertThat(new Judge(HANDOVER, Moment.RELEASE, AT_ZERO).queued(completed(-1L), failed))
+                .isEmpty();
+    }
+
+    @Test
+    void boundsHandoverAfterHolderThatSurvived() {
+        assertThat(KEEPING.queued(completed(-1L, 60_000L), completed(66_001L))).containsExactly(Violation.RESUMED_LATE);
+    }
+
+    @Test
+    void addsTimeForAtMostTwoExtraElections() {
+        Judge once = new Judge(HANDOVER, Moment.HOLDING, new Timeline(0, 0, 1));
+        assertThat(once.queued(lostAt(10), completed(61_200L))).isEmpty();
+        assertThat(once.queued(lostAt(34_001), completed(61_201L)))
+                .containsExactly(Violation.STOPPED_LATE, Violation.RESUMED_LATE);
+        Judge often = new Judge(HANDOVER, Moment.HOLDING, new Timeline(0, 0, 9));
+        assertThat(often.queued(lostAt(10), completed(72_401L))).containsExactly(Violation.RESUMED_LATE);
     }
 }

@@ -1,13 +1,11 @@
 package io.flomd.network.matrix;
 
 /**
- * What the manual promises one client after a failure.
+ * What one client can expect after a failure.
  *
- * @param keepsLock whether the holder is unaffected, in which case the times do not apply
- * @param stopMillis the time within which the holder stops
- * @param nextMillis the time within which the next job starts
+ * @param mustSurvive whether the holder must complete its job and report success
+ * @param stopMillis the time within which a holder stops if it loses its lock
+ * @param nextMillis the time within which the next job starts, unless a holder that survives is still working
  * @param needsFencing whether the jobs may overlap until the holder has to stop
  */
-record Promise(boolean keepsLock, long stopMillis, long nextMillis, boolean needsFencing) {
-    static final Promise UNAFFECTED = new Promise(true, 0, 0, false);
-}
+record Promise(boolean mustSurvive, long stopMillis, long nextMillis, boolean needsFencing) {}

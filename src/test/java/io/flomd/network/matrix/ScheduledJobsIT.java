@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.network.ClusterNodes;
 import io.flomd.network.Host;
-import io.flomd.network.RunningProcess;
+import io.flomd.network.matrix.PeriodJudge.Call;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,24 +32,40 @@ class ScheduledJobsIT {
     private static final int PERIODS = Boolean.getBoolean("full") ? 200 : 8;
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final int FAULT_PERIODS = 8;
+
+    /** Like the 40 minutes of the manual's line, this wait outlasts the replacement of a leader. */
+    private static final String KEEP_IF = " --keep-if=success -o " + Timers.LEADER_REPLACED + "ms";
+
+    /** A job of one second, which writes its steps as {@link Job} describes. */
+    private static final String JOB = "exec >>$0; date '+%s%3N 0'; sleep 1; date '+%s%3N 0'; echo done";
+
     private final long seed = Long.getLong("seed", System.currentTimeMillis());
     private final Random random = new Random(seed);
 
-    /** The runs of all hosts in one period. A job that succeeds appends a line to the file. */
-    private record Period(Path successes, List<RunningProcess> runs) {}
+    /** The calls of all hosts in one period. */
+    private record Period(String lock, boolean repeatsFailures, List<StartedCall> calls) {}
+
+    private record StartedCall(Job job, CompletableFuture<Long> exited) {
+        Call awaitEnd() {
+            await().atMost(Job.START_LIMIT).pollDelay(Duration.ZERO).until(exited::isDone);
+            return new Call(job.trace(), job.message(), exited.join());
+        }
+    }
 
     @Test
-    void eachPeriodHasOneSuccessfulRunOrReportsFailure(@TempDir Path folder) throws IOException {
+    void eachPeriodHasOneSuccessfulRunWhileAnyServerCanServe(@TempDir Path folder) throws IOException {
         SystemRequirements.requireNamespaces("ip", "bridge", "sysctl", "curl", "gcc");
         Programs programs = new Programs(Files.createDirectory(folder.resolve("programs")));
         Cell cell = new Cell(ClusterNodes.Layout.THREE_NODES, false, Fault.LEADER_KILLED, Moment.RELEASE);
-        try (Deployment site = new Deployment(cell, folder, programs)) {
+        try (Deployment site = new Deployment(cell, folder, programs);
+                ServiceProbe probe = new ServiceProbe(site.nodes)) {
+            probe.awaitGrant();
             List<Host> hosts = List.of(site.holderHost, site.successorHost, site.nodes.addHost("third", "10.77.0.23"));
             List<Period> periods = new ArrayList<>();
             Runnable repair = () -> {};
             for (int period = 0; period < PERIODS; period++) {
                 long end = System.nanoTime() + PERIOD.toNanos();
-                for (String form : List.of("", " --keep-if=success -o 2s")) {
+                for (String form : List.of("", KEEP_IF)) {
                     periods.add(start(programs, site, hosts, folder.resolve("job" + periods.size()), form));
                 }
                 if (period % FAULT_PERIODS == 1) {
@@ -58,7 +76,8 @@ class ScheduledJobsIT {
                 }
                 awaitMoment(end);
             }
-            judge(periods);
+            periods.forEach(period -> period.calls.forEach(StartedCall::awaitEnd));
+            judge(periods, new PeriodJudge(probe.awaitGrant()));
         }
     }
 
@@ -68,16 +87,17 @@ class ScheduledJobsIT {
 
     private Period start(Programs programs, Deployment site, List<Host> hosts, Path file, String form)
             throws IOException {
-        Files.createFile(file);
         String options = programs.crontabOptions.replaceFirst("-r \\S+", "-r /" + file.getFileName()) + form;
-        List<RunningProcess> runs = new ArrayList<>();
+        List<StartedCall> calls = new ArrayList<>();
         for (Host host : hosts) {
             List<String> servers = new ArrayList<>(site.holderServers());
             Collections.shuffle(servers, random);
-            runs.add(host.start(programs.flom(servers, options, "sh", "-c", "sleep 1; echo >>$0", file.toString())
-                    .toArray(String[]::new)));
+            Job job =
+                    new Job(host, programs.flom(servers, options, "sh", "-c", JOB), Path.of(file + "-" + host.name()));
+            job.start();
+            calls.add(new StartedCall(job, job.exitMillis()));
         }
-        return new Period(file, runs);
+        return new Period("/" + file.getFileName(), !form.isEmpty(), calls);
     }
 
     /** Causes a fault, and returns the action that ends it. */
@@ -99,20 +119,22 @@ class ScheduledJobsIT {
         return () -> nodes.reconnect(host);
     }
 
-    private void judge(List<Period> periods) throws IOException {
+    private void judge(List<Period> periods, PeriodJudge judge) {
         Map<Integer, Integer> periodsByRuns = new TreeMap<>();
+        SoftAssertions softly = new SoftAssertions();
         for (Period period : periods) {
-            long reports = period.runs.stream()
-                    .filter(run ->
-                            run.awaitEnd(Job.START_LIMIT) != 0 && !run.text().isBlank())
-                    .count();
-            int successes = Files.readAllLines(period.successes).size();
-            periodsByRuns.merge(successes, 1, Integer::sum);
-            assertThat(successes == 1 || reports > 0)
-                    .as("-Dseed=%d: %s succeeded %d times without a report", seed, period.successes, successes)
-                    .isTrue();
+            List<Call> calls = period.calls.stream().map(StartedCall::awaitEnd).toList();
+            periodsByRuns.merge(
+                    (int) calls.stream().filter(call -> call.job().done()).count(), 1, Integer::sum);
+            if (calls.stream().noneMatch(call -> call.job().done())) {
+                System.out.printf("No host ran %s: %s%n", period.lock, calls);
+            }
+            softly.assertThat(judge.judge(calls, period.repeatsFailures))
+                    .as("-Dseed=%d: %s had the calls %s", seed, period.lock, calls)
+                    .isEmpty();
         }
         System.out.printf("-Dseed=%d: periods by their number of successful runs: %s%n", seed, periodsByRuns);
+        softly.assertAll();
         assertThat(periodsByRuns).containsKey(1);
     }
 }

@@ -10,8 +10,17 @@ import java.util.OptionalInt;
  * @param steps the times at which the job worked, in epoch milliseconds
  * @param done whether the job completed its work
  * @param status the exit status, or empty if the client is still running
+ * @param earlierAttempts how often the client had exited without running the job, and was started again
  */
-record Trace(List<Long> steps, boolean done, OptionalInt status) {
+record Trace(List<Long> steps, boolean done, OptionalInt status, int earlierAttempts) {
+    /** The trace of a client that was never started. */
+    static final Trace ABSENT = new Trace(List.of(), false, OptionalInt.empty(), 0);
+
+    /** Whether the client has ever exited without running its job. */
+    boolean gaveUp() {
+        return earlierAttempts > 0 || (!ran() && status.isPresent());
+    }
+
     boolean ran() {
         return !steps.isEmpty();
     }
@@ -34,6 +43,8 @@ record Trace(List<Long> steps, boolean done, OptionalInt status) {
                 ? String.format(
                         Locale.ROOT, "%.1f to %.1f s", (first() - faultMillis) / 1e3, (last() - faultMillis) / 1e3)
                 : "no work";
-        return work + (status.isPresent() ? ", status " + status.getAsInt() : ", no exit");
+        return work
+                + (status.isPresent() ? ", status " + status.getAsInt() : ", no exit")
+                + (earlierAttempts > 0 ? ", attempt " + (earlierAttempts + 1) : "");
     }
 }

@@ -1,6 +1,6 @@
 package io.flomd.network.matrix;
 
-/** The ways in which a holder and its successor can break the rules. */
+/** The ways in which a holder, its successor and their server can break the rules. */
 enum Violation {
     /** Both jobs ran at the same time, although the manual does not ask for fencing. */
     OVERLAP,
@@ -17,5 +17,13 @@ enum Violation {
     /** The scheduled job ran twice in one period. */
     RAN_TWICE,
     /** The scheduled job never ran, and no client reported a failure. */
-    SKIPPED_SILENTLY
+    SKIPPED_SILENTLY,
+    /** The scheduled job never ran, although a client reported that. */
+    SKIPPED,
+    /** A client that may wait for its lock gave up, or failed after its grant. */
+    WAITER_FAILED,
+    /** A restart of the only server took longer than a lease is sure to survive. */
+    RESTARTED_LATE,
+    /** The only server did not serve again after the cause of its outage was gone. */
+    NEVER_RECOVERED
 }
