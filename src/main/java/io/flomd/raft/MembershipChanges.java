@@ -357,7 +357,8 @@ final class MembershipChanges {
                 try {
                     node.transfer(division, RaftPeerId.valueOf(member), QUICK_TRANSFER_TIMEOUT.toMillis());
                     return;
-                } catch (IOException e) {
+                } catch (IOException | IllegalStateException e) {
+                    // Ratis throws the second exception if a failed write has closed the log.
                     LOG.info("cannot transfer leadership to {}: {}", member, NodeLink.reason(e));
                 }
             }

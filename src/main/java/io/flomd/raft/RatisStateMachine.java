@@ -83,6 +83,7 @@ final class RatisStateMachine extends BaseStateMachine {
         DurableMetadata.install(storage, this::onWriteFailed);
         snapshots.folder.init(storage);
         restore();
+        snapshots.folder.deleteDetachedLogFiles();
         getLifeCycle().transition(LifeCycle.State.STARTING);
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }

@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class EngineNode implements AutoCloseable {
 
     private static final Duration LEASE = Duration.ofSeconds(3);
-    private static final Duration RENEWAL = Duration.ofMillis(300);
     private static final Duration ELECTION = Duration.ofMillis(750);
     private static final Duration CLOCKS = Duration.ofSeconds(10);
-    private static final Duration TABLE_CHECKS = Duration.ofSeconds(3);
 
     /** How long a node drains before its removal. Tests interrupt removals during this time. */
     private static final long DRAIN_MILLIS = 500;
@@ -53,31 +51,47 @@ final class EngineNode implements AutoCloseable {
      * @throws IOException if the node refuses to start
      */
     EngineNode(ClusterHost host, NodeIdentity identity, int maxLevel) throws IOException {
-        NodeSettings settings = new NodeSettings(
-                host.name,
-                host.list,
-                host.disk,
-                host.bootstrap,
-                "127.0.0.1",
-                host.address.port(),
-                ELECTION,
-                CLOCKS,
-                SNAPSHOT_BYTES,
-                RELEASE);
+        this(
+                new NodeSettings(
+                        host.name,
+                        host.list,
+                        host.disk,
+                        host.bootstrap,
+                        "127.0.0.1",
+                        host.address.port(),
+                        ELECTION,
+                        CLOCKS,
+                        SNAPSHOT_BYTES,
+                        RELEASE),
+                () -> EngineClock.WALL.nowMicros() + host.clockErrorMicros,
+                LEASE,
+                LockLimits.INITIAL,
+                identity,
+                maxLevel);
+    }
+
+    /** Starts a node that sends ten heartbeats and compares its table once in each period of its node lease. */
+    EngineNode(
+            NodeSettings settings,
+            EngineClock wall,
+            Duration lease,
+            LockLimits limits,
+            @Nullable NodeIdentity identity,
+            int maxLevel)
+            throws IOException {
         log = new RatisLog(settings, identity, this::drainClients, this::onFatalError);
-        SlewingClock clock =
-                new SlewingClock(() -> EngineClock.WALL.nowMicros() + host.clockErrorMicros, System::nanoTime);
+        SlewingClock clock = new SlewingClock(wall, System::nanoTime);
         engine = new ReplicatedEngine(
                 new ClusterSettings(
                         log.disk().id(),
-                        LEASE,
-                        RENEWAL,
+                        lease,
+                        lease.dividedBy(10),
                         ClusterSettings.LOSS_GRACE,
-                        LockLimits.INITIAL,
+                        limits,
                         TableZone.UTC,
                         false,
                         maxLevel,
-                        TABLE_CHECKS,
+                        lease,
                         RELEASE.name()),
                 log,
                 clock,

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -43,7 +44,8 @@ public final class SnapshotStore implements StateMachineStorage {
     /**
      * Cleans up after a crash during the installation of a snapshot. Ratis receives a snapshot in the drafts folder,
      * renames the local snapshot folder, and then moves the received folder into its place. A crash can happen between
-     * any two of these steps.
+     * any two of these steps. If Ratis cannot rename the local folder, it deletes it, and only the received one is
+     * left.
      */
     @Override
     public void init(RaftStorage storage) throws IOException {
@@ -53,6 +55,8 @@ public final class SnapshotStore implements StateMachineStorage {
         List<Path> replaced = files(folder.resolveSibling(""), folder.getFileName() + ".");
         if (!Files.exists(folder) && !replaced.isEmpty()) {
             DurableFiles.rename(replaced.remove(replaced.size() - 1), folder);
+        } else if (!Files.exists(folder)) {
+            adoptReceived();
         }
         replaced.addAll(files(drafts, ""));
         for (Path left : replaced) {
@@ -60,6 +64,42 @@ public final class SnapshotStore implements StateMachineStorage {
         }
         Files.createDirectories(folder);
         Files.createDirectories(drafts);
+    }
+
+    private void adoptReceived() throws IOException {
+        List<Path> complete = new ArrayList<>();
+        for (Path received : files(drafts, RECEIVED)) {
+            newestFirst(received).stream()
+                    .filter(file -> storedDigest(file) != null)
+                    .forEach(complete::add);
+        }
+        if (!complete.isEmpty()) {
+            Path newest = Collections.max(complete, Comparator.comparing(SnapshotStore::termIndex));
+            DurableFiles.rename(newest.resolveSibling(""), folder);
+        }
+    }
+
+    /**
+     * Deletes log files that the opened snapshot covers and that a gap separates from the later entries. They remain
+     * after a failed purge, or after a crash during the installation of a snapshot. Ratis 3.3.0 can neither open such a
+     * log nor append to it. Must be called before Ratis opens the log.
+     */
+    public void deleteDetachedLogFiles() throws IOException {
+        SingleFileSnapshotInfo snapshot = last;
+        long next = snapshot == null ? 0 : snapshot.getIndex() + 1;
+        List<LogFile> files = LogFile.all(log);
+        int kept = files.size();
+        while (kept > 0 && files.get(kept - 1).last() + 1 >= next) {
+            kept--;
+            next = Math.min(next, files.get(kept).first());
+        }
+        if (kept < files.size() && files.get(kept).first() > next) {
+            throw missingEntries(files.get(kept));
+        }
+        for (LogFile file : files.subList(0, kept)) {
+            LOG.info("deleting {}, whose entries are in the snapshot", file.path());
+            Files.delete(file.path());
+        }
     }
 
     private static List<Path> files(Path folder, String prefix) throws IOException {
@@ -137,10 +177,13 @@ public final class SnapshotStore implements StateMachineStorage {
                     "{}. No data was lost, because the log still contains its entries. Check the disk",
                     damage.getMessage());
         } else if (!entries.isEmpty() && entries.get(0).first() > next) {
-            throw new StartRefusedException(
-                    log + " begins with entry " + entries.get(0).first() + ", but " + folder + " has no snapshot of"
-                            + " the earlier entries: files are missing");
+            throw missingEntries(entries.get(0));
         }
+    }
+
+    private StartRefusedException missingEntries(LogFile first) {
+        return new StartRefusedException(log + " begins with entry " + first.first() + ", but " + folder
+                + " has no snapshot of the earlier entries: files are missing");
     }
 
     private static boolean reaches(List<LogFile> entries, long from, long to) throws IOException {

@@ -2,6 +2,7 @@ package io.flomd.raft.workaround;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.nio.file.FileSystemException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -13,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
@@ -103,13 +105,31 @@ record FollowerConfiguration(RaftServer server) {
         if (adopts) {
             DurableMetadata.storeReceived(follower.getRaftStorage(), configuration);
         }
-        InstallSnapshotReplyProto reply = server.installSnapshot(
+        InstallSnapshotReplyProto reply = install(
+                follower,
                 request.toBuilder().clearLastRaftConfigurationLogEntryProto().build());
         if (adopts) {
             callState(follower, "truncate", long.class, configuration.getIndex());
             adopt(follower, configuration);
         }
         return reply;
+    }
+
+    /**
+     * Reports it as a failure of the log if the received snapshot cannot be moved into place. Ratis would leave the
+     * state machine paused, and refuse every later snapshot.
+     */
+    private InstallSnapshotReplyProto install(RaftServer.Division follower, InstallSnapshotRequestProto request)
+            throws IOException {
+        try {
+            return server.installSnapshot(request);
+        } catch (IOException e) {
+            boolean isOfDisk = e instanceof FileSystemException || e.getCause() instanceof FileSystemException;
+            if (isOfDisk && follower.getStateMachine().getLifeCycleState() == LifeCycle.State.PAUSED) {
+                follower.getStateMachine().event().notifyLogFailed(e, null);
+            }
+            throw e;
+        }
     }
 
     private RaftServer.Division division(RaftRpcRequestProto header) throws IOException {
