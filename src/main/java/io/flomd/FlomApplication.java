@@ -1,6 +1,7 @@
 package io.flomd;
 
 import io.flomd.config.FlomConfiguration;
+import io.flomd.config.NativeLibraryDirectory;
 import io.flomd.config.ProcessSettings;
 import io.flomd.config.ServiceHelp;
 import io.flomd.signal.ProcessSignals;
@@ -59,6 +60,7 @@ public class FlomApplication {
             // replicated log, which means several threads per entry.
             System.setProperty(COMMON_THREADS, String.valueOf(MIN_COMMON_THREADS));
         }
+        NativeLibraryDirectory.choose();
         ProcessSettings.followMovedHosts();
         try {
             run(args);

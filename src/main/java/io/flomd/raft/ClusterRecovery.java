@@ -48,6 +48,12 @@ final class ClusterRecovery {
         NodeRecord own = directory.record();
         UUID cluster = own.cluster();
         if (own.state() != NodeRecord.State.MEMBER || cluster == null) {
+            if (settings.isSingleServer()) {
+                // Without the request, the restart by systemd would begin with no data.
+                throw new StartRefusedException(directory.root().resolve(DataDirectory.RECOVERY_REQUEST)
+                        + " requests a restore, but its directory contains no backup; unpack the backup there, or"
+                        + " delete that file to start without data");
+            }
             directory.deleteRecoveryRequest();
             throw refusal("it has no log to recover from");
         }
@@ -90,6 +96,10 @@ final class ClusterRecovery {
         directory.deleteRecoveryRequest();
         directory.restoreLostVote();
         node.openLog(recovered);
+        if (settings.isSingleServer()) {
+            LOG.warn("restored the backup in {}; its leases are revoked", directory.root());
+            return;
+        }
         LOG.warn("this node, {}, continues as the only member; the new cluster ID is {}", id(), recovered.cluster());
     }
 

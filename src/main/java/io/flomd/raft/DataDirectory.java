@@ -19,6 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a node. It contains the {@link NodeRecord} (file {@code node}) and the Raft log with its
@@ -27,6 +29,8 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 final class DataDirectory implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
     private static final String LOCK = "lock";
     private static final String RECORD = "node";
     private static final String RAFT = "raft";
@@ -92,6 +96,7 @@ final class DataDirectory implements AutoCloseable {
                         + " in it");
             }
             DataDirectory directory = new DataDirectory(root, lockFile, record, isRecoveryRequested);
+            directory.reportNeighbour();
             requireSpace(root);
             directory.checkLog();
             if (settings.isSingleServer() && !isRecoveryRequested) {
@@ -174,6 +179,28 @@ final class DataDirectory implements AutoCloseable {
     /** Returns a new, random member id for the node with this name. */
     static String newId(String name) {
         return MemberIds.of(name, new SecureRandom().nextLong());
+    }
+
+    /**
+     * Reports data one folder above or below this directory. The usual paths of a single server and of a cluster node
+     * differ only in the folder {@code single}, so a backup is easily unpacked at the wrong one.
+     *
+     * @throws StartRefusedException if that data is waiting to be restored, and this server would start empty
+     */
+    private void reportNeighbour() throws StartRefusedException {
+        Path own = root.toAbsolutePath().normalize();
+        Path below = own.resolve(SINGLE_SERVER);
+        for (Path other : own.endsWith(SINGLE_SERVER) ? List.of(own.resolveSibling(""), below) : List.of(below)) {
+            if (Files.isRegularFile(other.resolve(RECORD)) && Files.isDirectory(other.resolve(RAFT))) {
+                String report = "flom.cluster.data-directory = " + root + ": " + other
+                        + " contains data of flomd that this server does not use; move it here or change the setting"
+                        + " to use it, or else delete it";
+                if (!record.hasLog() && Files.exists(other.resolve(RECOVERY_REQUEST))) {
+                    throw new StartRefusedException(report);
+                }
+                LOG.warn("{}", report);
+            }
+        }
     }
 
     /** Completes any move of the log that a crash interrupted, and checks that the log matches the node record. */

@@ -3,6 +3,9 @@ package io.flomd.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.flomd.raft.storage.DamagedFileException;
 import io.flomd.raft.storage.LogFolder;
 import io.flomd.raft.storage.StartRefusedException;
@@ -11,14 +14,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests how a node opens and checks its data directory. */
 @MostlyWaits
@@ -56,6 +63,52 @@ class DataDirectoryTest {
             nodes.emptyDisk("n1");
             assertThat(idOf(nodes.settings("n1"))).isNotEqualTo(first);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"flomd, flomd/single", "flomd/single, flomd", "flomd/single/single, flomd/single"})
+    void reportsDataAtNeighbouringPathAndDoesNotStartEmptyIfItAwaitsRestore(String unpacked, String used)
+            throws IOException {
+        try (DataDirectory backup = DataDirectory.open(singleServer(unpacked))) {
+            backup.store(backup.record().prepared(new UUID(1, 2), List.of()).member());
+        }
+        String report = root.resolve(unpacked) + " contains data of flomd that this server does not use";
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                warnings.add(event.getFormattedMessage());
+            }
+        };
+        Logger log = (Logger) LoggerFactory.getLogger(DataDirectory.class);
+        appender.start();
+        log.addAppender(appender);
+        try {
+            idOf(singleServer(used));
+        } finally {
+            log.detachAppender(appender);
+        }
+        assertThat(warnings).anyMatch(warning -> warning.contains(report));
+
+        Files.createFile(root.resolve(unpacked).resolve("continue-alone"));
+        assertThatThrownBy(() -> idOf(singleServer(used))).hasMessageContaining(report);
+    }
+
+    @Test
+    void singleServerKeepsRefusingRestoreWithoutBackup() throws IOException {
+        Path request =
+                Files.createFile(Files.createDirectory(root.resolve("single")).resolve("continue-alone"));
+
+        assertThatThrownBy(() -> new RatisLog(singleServer("single"), null, why -> true, (where, cause) -> {}))
+                .hasMessageContaining("contains no backup");
+        assertThat(request).exists();
+    }
+
+    private NodeSettings singleServer(String directory) {
+        List<NodeAddress> members = List.of(new NodeAddress("n1", "127.0.0.1:0"));
+        Duration second = Duration.ofSeconds(1);
+        NodeSettings.Release release = new NodeSettings.Release("of the test", 2);
+        return new NodeSettings("n1", members, root.resolve(directory), true, null, 0, second, second, 16_384, release);
     }
 
     private static String idOf(NodeSettings settings) throws IOException {
