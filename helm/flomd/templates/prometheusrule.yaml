@@ -187,6 +187,16 @@ spec:
             summary: 'The certificate presented to lock clients expires in {{ "{{ $value | humanizeDuration }}" }}'
             description: 'Once it has expired, clients that verify it cannot connect.'
             {{- include "flomd.runbook" (list $ "FlomdCertificateExpires") }}
+        - alert: FlomdNextStartBlocked
+          expr: >-
+            max by (namespace, job) (flom_next_start_blocked{ {{- $series -}} }) > 0
+          for: 5m
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'An invalid file would prevent the next start of flomd'
+            description: 'The server still runs. Correct the file that its log names before it restarts.'
+            {{- include "flomd.runbook" (list $ "FlomdNextStartBlocked") }}
         - alert: FlomdDrainStuck
           expr: >-
             max by (namespace, job) (flom_draining_seconds{ {{- $series -}} }) > {{ int64 $over.drainSeconds }}

@@ -563,6 +563,26 @@ tests:
       - eval_time: 10m
         alertname: FlomdCertificateExpires
         exp_alerts: []
+  # A file is invalid for a minute while it is replaced, and later stays invalid.
+  - interval: 30s
+    input_series:
+      - series: 'flom_next_start_blocked{namespace="locking",job="flomd"}'
+        values: '0 1 1 0x6 1x30'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FlomdNextStartBlocked
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: FlomdNextStartBlocked
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+            exp_annotations:
+              summary: 'An invalid file would prevent the next start of flomd'
+              description: 'The server still runs. Correct the file that its log names before it restarts.'
   # A client holds a lock while the server shuts down.
   - interval: 30s
     input_series:

@@ -215,6 +215,17 @@ spec:
             summary: The certificate presented to lock clients expires in {{ $value | humanizeDuration }}
             description: Once it has expired, clients that verify it cannot connect.
             runbook_url: https://runbooks.example.com/flomd/FlomdCertificateExpires.md
+        - alert: FlomdNextStartBlocked
+          expr: max by (namespace, job) (flom_next_start_blocked{namespace="locking",job="flomd"}) > 0
+          for: 5m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: An invalid file would prevent the next start of flomd
+            description: The server still runs. Correct the file that its log names before it restarts.
+            runbook_url: https://runbooks.example.com/flomd/FlomdNextStartBlocked.md
         - alert: FlomdDrainStuck
           expr: max by (namespace, job) (flom_draining_seconds{namespace="locking",job="flomd"}) > 300
           labels:

@@ -24,6 +24,7 @@ import io.flomd.raft.tls.NodeIdentity;
 import io.flomd.raft.tls.SharedSecret;
 import io.flomd.server.Drain;
 import io.flomd.table.LockTable;
+import io.flomd.table.model.LockLimits;
 import io.flomd.text.EscapedText;
 import io.flomd.tls.PeerNames;
 import io.flomd.wire.TableIdentity;
@@ -92,18 +93,7 @@ final class ClusterNode implements AutoCloseable {
         try {
             // The commit is included because two builds may have the same version.
             String release = build.version() + " (" + build.commit() + ")";
-            ClusterSettings settings = new ClusterSettings(
-                    name,
-                    cluster.nodeLease(),
-                    cluster.renewInterval(),
-                    ClusterSettings.LOSS_GRACE,
-                    limits.lockLimits(),
-                    ZoneTables.of(locking.zone()),
-                    !locking.timeZone().isEmpty(),
-                    (int) Math.min(LockTable.NEWEST_LEVEL, cluster.maxLevel().orElse(LockTable.NEWEST_LEVEL)),
-                    cluster.checkInterval(),
-                    release);
-            settings.checkElectionTimeout(cluster.electionTimeout());
+            ClusterSettings settings = engineSettings(cluster, locking, limits.lockLimits(), release);
             RatisLog log = new RatisLog(
                     settings(cluster, release),
                     identity(cluster, tls),
@@ -142,6 +132,24 @@ final class ClusterNode implements AutoCloseable {
         return Math.min(configured, heapBytes / LOGS_IN_HEAP);
     }
 
+    /** @throws IllegalArgumentException if the timers contradict each other */
+    static ClusterSettings engineSettings(
+            ClusterProperties cluster, LockingProperties locking, LockLimits limits, String release) {
+        ClusterSettings settings = new ClusterSettings(
+                cluster.own().name(),
+                cluster.nodeLease(),
+                cluster.renewInterval(),
+                ClusterSettings.LOSS_GRACE,
+                limits,
+                ZoneTables.of(locking.zone()),
+                !locking.timeZone().isEmpty(),
+                (int) Math.min(LockTable.NEWEST_LEVEL, cluster.maxLevel().orElse(LockTable.NEWEST_LEVEL)),
+                cluster.checkInterval(),
+                release);
+        settings.checkElectionTimeout(cluster.electionTimeout());
+        return settings;
+    }
+
     private static NodeSettings settings(ClusterProperties cluster, String release) {
         NodeAddress own = cluster.own();
         return new NodeSettings(
@@ -178,11 +186,7 @@ final class ClusterNode implements AutoCloseable {
                 meters,
                 Clock.systemUTC(),
                 (before, next) -> {
-                    next.requireAuthorities();
-                    if (next.options().isSpecified()) {
-                        throw new IllegalArgumentException(
-                                "its options would have no effect between nodes; use a bundle without options");
-                    }
+                    next.requireUsableBetweenNodes();
                     KeyManager[] keys = next.keys().getKeyManagers();
                     TrustManager[] trust = next.trust().getTrustManagers();
                     if (before == null) {

@@ -78,6 +78,10 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
 
     @Override
     public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+        addTo(environment);
+    }
+
+    void addTo(ConfigurableEnvironment environment) {
         String file = text(environment, FlomKey.CONFIG_FILE.name().toString());
         if (!file.isEmpty()) {
             // If TLS is configured in Spring's settings, it does not matter whether the TLS keys in flom.conf are

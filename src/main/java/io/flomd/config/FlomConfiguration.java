@@ -1,30 +1,13 @@
 package io.flomd.config;
 
 import org.springframework.boot.LazyInitializationExcludeFilter;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
 @Configuration(proxyBeanMethods = false)
-@EnableConfigurationProperties({
-    FlomProperties.Daemon.class,
-    FlomProperties.Network.class,
-    LockingProperties.class,
-    TlsProperties.class,
-    FlomProperties.Access.class,
-    ClusterProperties.class,
-    ServerProperties.class,
-    FlomProperties.Discovery.class,
-    FlomProperties.Logging.class,
-    FlomProperties.Http.class,
-    FlomProperties.Lease.class,
-    FlomProperties.Admin.class,
-    FlomProperties.Metrics.class,
-    FlomProperties.Tracing.class
-})
 @Import({
-    SettingsValidator.class,
+    SettingsConfiguration.class,
     LockingConfiguration.class,
     ListenerConfiguration.class,
     ObservabilityConfiguration.class,

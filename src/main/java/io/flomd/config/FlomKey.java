@@ -38,7 +38,7 @@ record FlomKey(ConfigurationPropertyName name, String defaultText, String allowe
 
     static final List<FlomKey> ALL = Stream.concat(
                     Stream.of(CONFIG_FILE),
-                    Arrays.stream(FlomConfiguration.class
+                    Arrays.stream(SettingsConfiguration.class
                                     .getAnnotation(EnableConfigurationProperties.class)
                                     .value())
                             .flatMap(FlomKey::ofSection))

@@ -258,8 +258,15 @@ class HttpConfiguration {
     @Bean
     @Nullable
     NamedClients namedClients(FlomProperties.Admin admin) {
+        checkClientsFile(admin);
+        return admin.clientsFile().isEmpty() ? null : new NamedClients(Path.of(admin.clientsFile()));
+    }
+
+    static void checkClientsFile(FlomProperties.Admin admin) {
         try {
-            return admin.clientsFile().isEmpty() ? null : new NamedClients(Path.of(admin.clientsFile()));
+            if (!admin.clientsFile().isEmpty()) {
+                NamedClients.requireReadable(Path.of(admin.clientsFile()));
+            }
         } catch (IllegalArgumentException e) {
             throw new StartException(
                     EscapedText.of("flom.admin.clients-file = " + admin.clientsFile() + ": " + e.getMessage()), e);

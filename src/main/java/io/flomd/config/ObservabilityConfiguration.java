@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
 @Configuration(proxyBeanMethods = false)
@@ -91,6 +92,13 @@ class ObservabilityConfiguration {
                     discovery == null ? null : discovery.status(),
                     cluster == null ? null : cluster.report());
         });
+    }
+
+    @Bean
+    NextStartCheck nextStartHealthIndicator(ConfigurableEnvironment environment, Meters meters) {
+        NextStartCheck check = new NextStartCheck(new StartRehearsal(environment));
+        meters.gauge(LockMeters.NEXT_START_BLOCKED, () -> check.isBlocked() ? 1 : 0);
+        return check;
     }
 
     /** Returns null if tracing is disabled, so that the engine and the server have no tracing observer to notify. */

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -107,6 +108,14 @@ final class ReloadingTls<T> implements AutoCloseable {
             }
         }
 
+        void requireUsableBetweenNodes() {
+            requireAuthorities();
+            if (options().isSpecified()) {
+                throw new IllegalArgumentException(
+                        "its options would have no effect between nodes; use a bundle without options");
+            }
+        }
+
         private static Identity of(TlsIdentity files) {
             return new Identity(
                     files.keyManagers(),
@@ -162,14 +171,10 @@ final class ReloadingTls<T> implements AutoCloseable {
         this.bundles = bundles;
         this.contextFactory = contextFactory;
         this.clock = clock;
-        String setting = use.section + (files == null ? ".bundle = " + bundle : "") + ": ";
-        if (files == null && !bundles.getBundleNames().contains(bundle)) {
-            throw new StartException(
-                    EscapedText.of(setting + "no such bundle; available bundles: " + bundles.getBundleNames()));
-        }
+        String setting = requireSource(use, files, bundle, bundles);
         try {
             lastContent = content();
-            identity = read();
+            identity = read(files, bundle, bundles);
             context = contextFactory.apply(null, identity);
         } catch (TlsFileException | KeyStoreException | RuntimeException e) {
             throw new StartException(EscapedText.of(setting + e.getMessage()), e);
@@ -186,6 +191,30 @@ final class ReloadingTls<T> implements AutoCloseable {
         watch.scheduleWithFixedDelay(this::check, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /**
+     * Loads the certificate as the constructor does, and passes it to a check.
+     *
+     * @throws StartException if the certificate is unusable
+     */
+    static void verify(Use use, @Nullable TlsFiles files, String bundle, SslBundles bundles, Consumer<Identity> check) {
+        String setting = requireSource(use, files, bundle, bundles);
+        try {
+            check.accept(read(files, bundle, bundles));
+        } catch (TlsFileException | KeyStoreException | RuntimeException e) {
+            throw new StartException(EscapedText.of(setting + e.getMessage()), e);
+        }
+    }
+
+    /** Refuses an unknown bundle. Returns the beginning of messages about the certificate, which names its setting. */
+    private static String requireSource(Use use, @Nullable TlsFiles files, String bundle, SslBundles bundles) {
+        String setting = use.section + (files == null ? ".bundle = " + bundle : "") + ": ";
+        if (files == null && !bundles.getBundleNames().contains(bundle)) {
+            throw new StartException(
+                    EscapedText.of(setting + "no such bundle; available bundles: " + bundles.getBundleNames()));
+        }
+        return setting;
+    }
+
     T context() {
         return context;
     }
@@ -199,7 +228,8 @@ final class ReloadingTls<T> implements AutoCloseable {
         return new ServiceStatus.Tls(now.names().principal(), now.expiry());
     }
 
-    private Identity read() throws TlsFileException, KeyStoreException {
+    private static Identity read(@Nullable TlsFiles files, String bundle, SslBundles bundles)
+            throws TlsFileException, KeyStoreException {
         return files == null
                 ? Identity.of(bundles.getBundle(bundle))
                 : Identity.of(TlsIdentity.load(
@@ -232,7 +262,7 @@ final class ReloadingTls<T> implements AutoCloseable {
             Object now = content();
             if (!now.equals(lastContent)) {
                 lastContent = now;
-                Identity next = read();
+                Identity next = read(files, bundle, bundles);
                 context = contextFactory.apply(context, next);
                 identity = next;
                 lastExpiryWarning = Instant.EPOCH;

@@ -110,6 +110,8 @@ public enum LockMeters implements MeterDocumentation {
     TABLE_BYTES("flom.table.bytes", GAUGE, "Estimated size of the lock table, limited by flom.locking.max-table-bytes"),
     ANSWERS_PENDING(
             "flom.answers.pending", GAUGE, "bytes", "Total size of the responses that clients have not yet read"),
+    NEXT_START_BLOCKED(
+            "flom.next.start.blocked", GAUGE, "1 if an invalid file would prevent the next start, otherwise 0"),
     TLS_EXPIRY(
             "flom.tls.certificate.expiry",
             GAUGE,

@@ -39,15 +39,11 @@ public final class NamedClients implements AutoCloseable {
     /** @param names by the digest of the token, so that the time of a lookup reveals nothing about a token */
     private record Content(Map<ByteBuffer, String> names, List<String> problems) {}
 
-    /** @throws IllegalArgumentException if the file cannot be read or has an invalid line */
     @SuppressWarnings("FutureReturnValueIgnored") // reload reports its failures itself
     public NamedClients(Path file) {
         this.file = file;
         content = read(file);
-        if (!content.problems.isEmpty()) {
-            throw new IllegalArgumentException(content.problems.get(0));
-        }
-        LOG.info("loaded {} client tokens from {}", content.names.size(), file);
+        log();
         timer.scheduleWithFixedDelay(this::reload, 1, 1, TimeUnit.SECONDS);
     }
 
@@ -61,20 +57,42 @@ public final class NamedClients implements AutoCloseable {
         Content next = read(file);
         if (!next.equals(content)) {
             content = next;
-            LOG.info("loaded {} client tokens from {}", next.names.size(), file);
-            next.problems.forEach(problem -> LOG.warn("{}: {}", file, problem));
+            log();
         }
     }
 
+    private void log() {
+        LOG.info("loaded {} client tokens from {}", content.names.size(), file);
+        content.problems.forEach(problem -> LOG.warn("{}: {}", file, problem));
+    }
+
+    /**
+     * Checks the file as a whole. An invalid line is no failure, because it is skipped.
+     *
+     * @throws IllegalArgumentException if the file is unreadable or too large
+     */
+    public static void requireReadable(Path file) {
+        text(file);
+    }
+
     private static Content read(Path file) {
+        try {
+            return parse(text(file).lines().map(String::strip).toList());
+        } catch (IllegalArgumentException e) {
+            return new Content(Map.of(), List.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static String text(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            return bytes.length > MAX_BYTES
-                    ? new Content(Map.of(), List.of("the file has more than " + MAX_BYTES + " bytes"))
-                    : parse(TextFileDecoder.of(bytes).lines().map(String::strip).toList());
+            if (bytes.length <= MAX_BYTES) {
+                return TextFileDecoder.of(bytes);
+            }
         } catch (IOException | RuntimeException e) {
-            return new Content(Map.of(), List.of("the file cannot be read: " + e));
+            throw new IllegalArgumentException("the file cannot be read: " + e, e);
         }
+        throw new IllegalArgumentException("the file has more than " + MAX_BYTES + " bytes");
     }
 
     private static Content parse(List<String> lines) {

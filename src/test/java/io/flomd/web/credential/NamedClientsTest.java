@@ -2,15 +2,21 @@ package io.flomd.web.credential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
+@ExtendWith(OutputCaptureExtension.class)
 class NamedClientsTest {
     private static final String OLD = "0123456789abcdef";
     private static final String NEW = "fedcba9876543210";
@@ -31,18 +37,23 @@ class NamedClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {NEW, "cron short", "cron=" + NEW, "cron \"" + NEW + "\"", "cron " + OLD})
-    void refusesInvalidLineWithoutRevealingTokens(String line) throws IOException {
+    void skipsInvalidLineAtStartWithoutRevealingTokens(String line, CapturedOutput output) throws IOException {
         Path file = write("shop " + OLD + "\n" + line);
-        assertThatThrownBy(() -> new NamedClients(file))
-                .hasMessageStartingWith("line 2 ")
-                .hasMessageNotContainingAny(OLD, NEW);
+        NamedClients.requireReadable(file);
+        try (NamedClients clients = new NamedClients(file)) {
+            assertThat(clients.nameOf(OLD)).isEqualTo("shop");
+            assertThat(clients.nameOf(NEW)).isNull();
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(output).contains(file + ": line 2 "));
+        assertThat(output).doesNotContain(OLD, NEW);
     }
 
     @Test
     void limitsSizeOfFile() throws IOException {
-        new NamedClients(write("#".repeat(NamedClients.MAX_BYTES))).close();
+        NamedClients.requireReadable(write("#".repeat(NamedClients.MAX_BYTES)));
         Path file = write("#".repeat(NamedClients.MAX_BYTES + 1));
-        assertThatThrownBy(() -> new NamedClients(file)).hasMessageContaining("more than 1048576 bytes");
+        assertThatThrownBy(() -> NamedClients.requireReadable(file)).hasMessageContaining("more than 1048576 bytes");
     }
 
     @Test
