@@ -70,10 +70,11 @@ final class SocketFile {
             binder.bind(isLong(socket) ? link("d", folder).resolve("s") : socket);
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString(permissions));
             removeStale(folder.resolve("old"));
-            published = key(socket);
+            Object key = key(socket);
             // Use a hard link instead of a rename. If another server has published its socket first, creating the link
             // fails, whereas a rename would overwrite that socket.
             Files.createLink(path, socket);
+            published = key;
         } catch (FileAlreadyExistsException e) {
             throw inUse();
         } finally {
@@ -109,10 +110,19 @@ final class SocketFile {
         Files.delete(folder);
     }
 
+    /** Whether the path still leads to the socket that this server has published. */
+    boolean isPublished() throws IOException {
+        try {
+            return published != null && published.equals(key(path));
+        } catch (NoSuchFileException removed) {
+            return false;
+        }
+    }
+
     /** Removes the published file unless another server has replaced it. */
     void remove() {
         try {
-            if (published != null && published.equals(key(path))) {
+            if (isPublished()) {
                 Files.delete(path);
             }
         } catch (NoSuchFileException goneAlready) {

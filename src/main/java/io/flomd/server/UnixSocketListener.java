@@ -1,25 +1,37 @@
 package io.flomd.server;
 
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpServer;
 
-/** Listens on a Unix domain socket, for local clients that are not configured with a network address. */
+/**
+ * Listens on a Unix domain socket, for local clients that are not configured with a network address. If the socket's
+ * file is removed, as by a cleaner of the temporary directory, it is created again. New clients would otherwise find no
+ * server and start a second one. Thread-safe.
+ */
 final class UnixSocketListener {
     private static final Logger LOG = LoggerFactory.getLogger(UnixSocketListener.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long CHECK_MILLIS = 500;
 
     private final Path path;
     private final SocketFile file;
     private final String permissions;
     private final SocketTransport transport;
+    private final ScheduledExecutorService watch =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-socket-file", true));
     private @Nullable DisposableServer server;
+    private boolean hasWarned;
 
     UnixSocketListener(ServerSettings settings) {
         this.path = Path.of(settings.socketPath());
@@ -29,7 +41,8 @@ final class UnixSocketListener {
     }
 
     /** @param unbound a configured server whose listen address has not been set yet */
-    void start(TcpServer unbound) {
+    @SuppressWarnings("FutureReturnValueIgnored") // failures are logged
+    synchronized void start(TcpServer unbound) {
         if (transport == SocketTransport.NIO) {
             throw new ListenException(
                     "cannot listen on socket " + path
@@ -37,20 +50,47 @@ final class UnixSocketListener {
                     new UnsupportedOperationException("no epoll"));
         }
         try {
+            publish(unbound);
+        } catch (IOException | RuntimeException e) {
+            throw e instanceof ListenException listen
+                    ? listen
+                    : new ListenException("cannot listen on socket " + path + ": " + e, e);
+        }
+        LOG.info("listening for locks on socket {}", path);
+        watch.scheduleWithFixedDelay(() -> restore(unbound), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Replaces the listening socket. Established connections stay open. */
+    private void publish(TcpServer unbound) throws IOException {
+        close();
+        try {
             file.publish(
                     permissions,
                     bound -> server = unbound.bindAddress(() -> new DomainSocketAddress(bound.toFile()))
                             .bindNow(TIMEOUT));
         } catch (IOException | RuntimeException e) {
             close();
-            throw e instanceof ListenException listen
-                    ? listen
-                    : new ListenException("cannot listen on socket " + path + ": " + e, e);
+            throw e;
         }
-        LOG.info("listening for locks on socket {}", path);
     }
 
-    void stop() {
+    private synchronized void restore(TcpServer unbound) {
+        try {
+            if (!watch.isShutdown() && (server == null || !file.isPublished())) {
+                publish(unbound);
+                hasWarned = false;
+                LOG.warn("socket {} was removed, so it has been created again", path);
+            }
+        } catch (IOException | RuntimeException e) {
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn("socket {} was removed, and cannot be created again yet: {}", path, e.toString());
+            }
+        }
+    }
+
+    synchronized void stop() {
+        watch.shutdown();
         if (close()) {
             file.remove();
         }

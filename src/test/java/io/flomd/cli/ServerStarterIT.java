@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,10 +46,11 @@ class ServerStarterIT {
     }
 
     private List<ProcessHandle> servers() {
-        String argument = "--flom.daemon.unicast-port=" + port;
+        List<String> marks = List.of(
+                "--flom.daemon.unicast-port=" + port, "--flom.daemon.socket-name=" + dir.resolve("flom-socket"));
         return ProcessHandle.allProcesses()
                 .filter(process -> process.info().arguments().stream()
-                        .anyMatch(arguments -> List.of(arguments).contains(argument)))
+                        .anyMatch(arguments -> Stream.of(arguments).anyMatch(marks::contains)))
                 .filter(ProcessTree::isRunning)
                 .toList();
     }
@@ -85,6 +87,43 @@ class ServerStarterIT {
             long pid = Long.parseLong(Files.readString(grandchild).strip());
             assertThat(ProcessHandle.of(pid).map(ProcessTree::isRunning).orElse(false))
                     .isFalse();
+        }
+    }
+
+    /** The server is frozen at first, so that the second command certainly finds no socket. */
+    @Test
+    void keepsOneHolderWhenTemporaryDirectoryIsCleanedDuringJob() throws Exception {
+        String socket = dir.resolve("flom-socket").toString();
+        Path running = dir.resolve("running");
+        String job = "touch " + running + "; while [ -e " + running + " ]; do sleep 0.1; done";
+        try (FlomProcess holder = FlomProcess.start(dir, variables, "-s", socket, "--", "sh", "-c", job)) {
+            await().atMost(LIMIT).until(() -> Files.exists(running));
+            ProcessHandle server = servers().get(0);
+            signal("STOP", server);
+            for (Path file : temporaryFiles()) {
+                Files.delete(file);
+            }
+            try (FlomProcess rival = FlomProcess.start(dir, variables, "-s", socket, "-o", "0", "--", "echo", "ran")) {
+                // The command creates a lock file before it decides whether to start a server.
+                await().atMost(LIMIT).until(() -> !temporaryFiles().isEmpty());
+                await().during(Duration.ofSeconds(2))
+                        .atMost(LIMIT)
+                        .until(() -> servers().size() == 1);
+                signal("CONT", server);
+
+                CommandRun refused = rival.await();
+                assertThat(refused.exitStatus()).as(refused.err()).isEqualTo(98);
+                assertThat(refused.err()).doesNotContain("is being started");
+            }
+            Files.delete(running);
+            assertThat(holder.await().exitStatus()).isZero();
+        }
+    }
+
+    private List<Path> temporaryFiles() throws IOException {
+        try (Stream<Path> files = Files.list(dir)) {
+            return files.filter(file -> file.getFileName().toString().startsWith("flom-"))
+                    .toList();
         }
     }
 

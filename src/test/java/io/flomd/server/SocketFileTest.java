@@ -2,6 +2,7 @@ package io.flomd.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.flomd.engine.EngineClock;
 import java.io.IOException;
@@ -12,9 +13,12 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -161,15 +165,34 @@ class SocketFileTest {
     void doesNotDeleteAnotherServersSocketWhenStopping() throws IOException {
         Path socket = folder.resolve("s");
         TestServer first = start(socket);
-        Files.delete(socket);
-        try (TestServer second = start(socket)) {
+        Path other = folder.resolve("other");
+        try (ServerSocketChannel second = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            second.bind(UnixDomainSocketAddress.of(other));
+            Files.move(other, socket, StandardCopyOption.ATOMIC_MOVE);
             first.close();
-            assertThat(second.server.isRunning()).isTrue();
             assertThat(answers(socket)).isTrue();
         } finally {
             first.close();
         }
-        assertThat(socket).doesNotExist();
+    }
+
+    @Test
+    void createsSocketAgainWhenItsDirectoryHasBeenReplaced() throws IOException {
+        Path directory = Files.createDirectory(folder.resolve("tmp"));
+        Path socket = directory.resolve("s");
+        try (TestServer server = start(socket)) {
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(socket);
+            Files.move(directory, folder.resolve("removed"));
+            await().during(Duration.ofSeconds(1)).until(() -> Files.notExists(directory));
+            Files.createDirectory(directory);
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(socket));
+
+            assertThat(answers(socket)).isTrue();
+            assertThat(Files.getPosixFilePermissions(socket)).isEqualTo(permissions);
+            assertThat(server.server.isRunning()).isTrue();
+        }
+        assertThat(filesIn(directory)).isEmpty();
     }
 
     @Test

@@ -92,7 +92,7 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
                         Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
                         OWN_FILE);
                 FileLock onlyStarter = channel.lock()) {
-            if (!onlyStarter.isValid() || connects(client)) {
+            if (!onlyStarter.isValid() || connects(client) || connectsToSocketOwner(client)) {
                 return;
             }
             context.output()
@@ -124,6 +124,42 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
         }
     }
 
+    /**
+     * Waits for a server that is running although its socket does not answer, because its clients may still hold locks.
+     * Returns true when the client has connected, and false when no such server is left.
+     */
+    private boolean connectsToSocketOwner(FlomClient client) {
+        if (settings.socketName == null) {
+            return false;
+        }
+        Path socket = Path.of(settings.socketName);
+        ProcessHandle owner = SocketOwner.find(socket).orElse(null);
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_LIMIT_SECONDS);
+        while (owner != null && SocketOwner.runsBeside(owner, socket)) {
+            if (connects(client)) {
+                return true;
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw failure(
+                        "the temporary server with process ID " + owner.pid()
+                                + " may still hold locks, but has not listened on its socket for " + START_LIMIT_SECONDS
+                                + " s; wait for its jobs to finish, or stop it",
+                        null);
+            }
+            pause();
+        }
+        return false;
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(CONNECT_INTERVAL_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw failure("interrupted", e);
+        }
+    }
+
     private void awaitServer(FlomClient client, Path jar) throws IOException {
         Process server = launch(jar);
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_LIMIT_SECONDS);
@@ -140,12 +176,7 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
                 Files.deleteIfExists(file(HTTP));
                 throw failure("the temporary server exited with status " + server.exitValue() + "; " + log(), null);
             }
-            try {
-                Thread.sleep(CONNECT_INTERVAL_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw failure("interrupted", e);
-            }
+            pause();
         }
         // A slow server may be about to serve this command and others, and it exits by itself when it is idle. Servers
         // without an idle timeout do not, so every failed command would leave one behind.
@@ -221,7 +252,7 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
         // The C2 compiler would use much CPU time, and a server that lives for seconds would not benefit from it.
         words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         words.add("-Djava.io.tmpdir=" + context.tempDirectory());
-        words.add("-Dportfile=" + port);
+        words.add(SocketOwner.PORT_FILE + port);
         words.add("-jar");
         words.add(jar.toString());
         words.addAll(arguments());
@@ -248,8 +279,7 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
         arguments.add("--spring.config.location=classpath:/application.yml");
         arguments.add("--flom.daemon.lifespan=" + settings.daemonLifespanMillis);
         if (settings.socketName != null) {
-            arguments.add(
-                    "--flom.daemon.socket-name=" + Path.of(settings.socketName).toAbsolutePath());
+            arguments.add(SocketOwner.argument(Path.of(settings.socketName)));
             arguments.add("--flom.daemon.unicast-address=127.0.0.1");
             arguments.add("--flom.daemon.unicast-port=0");
         } else if (settings.unicastAddress != null) {
