@@ -7,7 +7,7 @@ import { environment, health } from './identity.js';
 import { here, link } from './links.js';
 import { say } from './notice.js';
 import { openServer } from './service.js';
-import { info } from './state.js';
+import { hasPeers, info } from './state.js';
 
 const TABS = [['', 'Overview'], ['resources', 'Resources'], ['sessions', 'Sessions']];
 /**
@@ -29,7 +29,7 @@ export function bar(path, reads) {
   const { word, colour, meaning } = health();
   const tab = TAB_OF[path] ?? path;
   return html`<header class="bar">
-    <a class="logo" href="#/" title=${info ? `flomd ${info.version}, node ${info.node}` : 'flomd'}>flomd</a>
+    <a class="logo" href="#/" title=${info ? `flomd ${info.version}${hasPeers() ? `, node ${info.node}` : ''}` : 'flomd'}>flomd</a>
     ${environment()}
     ${reads ? html`<button class="bare state ${colour}" @click=${openServer} title=${meaning}>${word}</button>
     <nav aria-label="Pages">${TABS.map(([to, title]) => html`<a href=${link(to)} aria-current=${tab === to ? 'page' : nothing}>${title}</a>`)}</nav>

@@ -44,7 +44,7 @@ const KINDS = {
 const ENDS = {
   disconnected: ['lost', 'bad', 'connection lost'],
   crashed: ['lost', 'bad', 'process crashed'],
-  'node-lost': ['lost', 'bad', 'node lost'],
+  'node-lost': ['lost', 'bad', 'server lost'],
   unused: ['did not use', '', 'not all locks were granted'],
 };
 
@@ -105,7 +105,7 @@ function eventRow(event) {
   const name = event.requested ?? event.resource;
   return html`<li>
     <time datetime=${event.at} title=${moment(event.at)}>${time(event.at)}</time>
-    <span class="actor">${event.session ? person(event.client, event.session) : event.kind === 'draining' ? 'The server' : 'The cluster'}</span>
+    <span class="actor">${event.session ? person(event.client, event.session) : event.kind === 'cluster-changed' ? 'The cluster' : 'The server'}</span>
     <span class="did ${colour}">${word}</span>
     <span class="what">${name ? resourceName(name) : nothing}</span>
     <span class="detail">${event.mode && event.mode !== 'EX' ? html`${mode(event.mode)} ` : nothing}${tag(event.priority && `priority ${event.priority}`)}${

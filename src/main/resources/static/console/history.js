@@ -25,7 +25,7 @@ const ENDS = {
   crashed: ['Process crashed', true],
   'not-renewed': ['Lease expired', true],
   disconnected: ['Connection lost', true],
-  'node-lost': ['Node lost', true],
+  'node-lost': ['Server lost', true],
 };
 
 /**

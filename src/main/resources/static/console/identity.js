@@ -3,7 +3,7 @@ import { html, nothing, ref } from './lit.js';
 import { isAway } from './contact.js';
 import { age, counted, duration, moment } from './format.js';
 import { isDown } from './nodes.js';
-import { cluster, info } from './state.js';
+import { cluster, hasPeers, info } from './state.js';
 import { visible } from './text.js';
 
 /** Returns a label for the state of the server, a CSS colour class, and an explanation. */
@@ -14,12 +14,14 @@ export function health() {
   if (info.cutOffMillis) {
     return { word: `Cut off for ${duration(info.cutOffMillis)}`, colour: 'bad', meaning: 'This node cannot reach its cluster. It shows the last known state of the locks.' };
   }
-  if (!info.ready) return { word: 'Not ready', colour: 'bad', meaning: 'The server is not accepting lock clients.' };
+  if (!info.ready) {
+    return { word: 'Not ready', colour: 'bad', meaning: cluster?.unready && !hasPeers() ? `No locks are granted, because ${cluster.unready}.` : 'The server is not accepting lock clients.' };
+  }
   if (info.otherTables) {
     return { word: 'Group conflict', colour: 'bad', meaning: `Another lock table answers in this server's multicast group: ${visible(info.otherTables.join(', '))}. Stop one of the servers, or give each its own group.` };
   }
   const down = cluster?.members.filter(isDown).map(({ name }) => name) ?? [];
-  if (down.length) return { word: `${counted(down.length, 'node')} down`, colour: 'warn', meaning: `The cluster is running without ${down.join(' and ')}.` };
+  if (down.length && hasPeers()) return { word: `${counted(down.length, 'node')} down`, colour: 'warn', meaning: `The cluster is running without ${down.join(' and ')}.` };
   return { word: 'Ready', colour: 'good', meaning: `The server is granting locks. Up for ${age(info.startedAt)}, since ${moment(info.startedAt)}.` };
 }
 

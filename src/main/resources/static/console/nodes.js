@@ -1,11 +1,11 @@
 /** Shows the nodes of the cluster: the leader, the replication lag of the others, and the remaining lease of this node. */
 import { html, nothing } from './lit.js';
 import { count, counted, duration } from './format.js';
-import { cluster } from './state.js';
+import { cluster, hasPeers } from './state.js';
 
-/** Renders the table of nodes, or nothing for a standalone server. */
+/** Renders the table of nodes, or nothing for a single server. */
 export function nodes() {
-  if (!cluster) return nothing;
+  if (!cluster || !hasPeers()) return nothing;
   const { leader, leaseLeftMillis, members, node, spareNodes, unready } = cluster;
   return html`<section aria-label="Nodes">
     <header><h2>Nodes</h2><span class="quiet" title="How long this node keeps its clients if it cannot reach the other nodes">lease ${duration(leaseLeftMillis)}</span></header>

@@ -5,7 +5,7 @@ import { age, counted, moment } from './format.js';
 import { health } from './identity.js';
 import { nodes } from './nodes.js';
 import { drain } from './release.js';
-import { info, mayChange } from './state.js';
+import { hasPeers, info, mayChange } from './state.js';
 
 /** Opens the server dialog. */
 export const openServer = () => openDialog('This server', () => html`
@@ -13,7 +13,7 @@ export const openServer = () => openDialog('This server', () => html`
   ${health().colour === 'good' ? nothing : html`<p class="hint">${health().meaning}</p>`}
   ${info ? html`<dl class="facts">
     <dt>Version</dt><dd>${info.version}</dd>
-    <dt>Node</dt><dd>${info.node}${info.alone ? ', standalone' : ''}</dd>
+    ${hasPeers() ? html`<dt>Node</dt><dd>${info.node}</dd>` : html`<dt>Storage</dt><dd>${info.alone ? 'In memory' : 'On disk'}</dd>`}
     <dt>Started</dt><dd>${moment(info.startedAt)}, ${age(info.startedAt)} ago</dd>
     ${info.counts ? html`<dt>Now</dt><dd>${counted(info.counts.sessions, 'session')}, ${counted(info.counts.holders, 'lock')} held, ${
       counted(info.counts.waiters, 'request')} waiting</dd>` : nothing}

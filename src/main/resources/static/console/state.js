@@ -48,6 +48,9 @@ export async function loadInfo() {
   changed();
 }
 
+/** Returns whether this server is known to be one of several nodes. Only then does the console speak of nodes. */
+export const hasPeers = () => cluster !== null && !(cluster.members.length === 1 && cluster.members[0].name === cluster.node);
+
 /** Returns whether the user may make changes. */
 export const mayChange = () => Boolean(info?.access.changes);
 

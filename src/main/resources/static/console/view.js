@@ -5,7 +5,7 @@ import { isAway } from './contact.js';
 import { duration, now, time } from './format.js';
 import { keepFresh } from './fresh.js';
 import { Problem } from './server.js';
-import { changed, cluster, info } from './state.js';
+import { changed, cluster, hasPeers, info } from './state.js';
 
 /**
  * Keeps the result of `load` up to date, and renders it.
@@ -44,8 +44,8 @@ export function view(load, concerns) {
 
 /** Returns a sentence that explains what happens to locks if the server has stopped. */
 const meaning = () => (info?.alone === true ? 'If this standalone server has stopped, all its locks are lost.'
-  : cluster?.members.length === 1 ? 'If this server has stopped, leases and keep times survive its restart.'
-    : info?.alone === false ? 'If only this node has stopped, the other nodes continue, and only its own clients lose their locks.' : '');
+  : hasPeers() ? 'If only this node has stopped, the other nodes continue, and only its own clients lose their locks.'
+    : cluster ? 'If this server has stopped, leases and keep times survive its restart.' : '');
 
 /**
  * Renders a warning that the content below it may be out of date.

@@ -116,12 +116,16 @@ final class MembershipLease {
         }
     }
 
+    boolean isSoleVoter() {
+        return isSoleVoter.getAsBoolean();
+    }
+
     boolean isExpired() {
-        return remainingMicros() == 0 && !isSoleVoter.getAsBoolean();
+        return remainingMicros() == 0 && !isSoleVoter();
     }
 
     boolean isConfirmed() {
-        return isRenewed() || isSoleVoter.getAsBoolean();
+        return isRenewed() || isSoleVoter();
     }
 
     /** Whether a recent heartbeat has been applied, and the host has not been suspended since it was sent. */

@@ -215,7 +215,7 @@ final class SnapshotReplica {
             synchronized (SnapshotReplica.this) {
                 if (snapshot != this) {
                     throw new IllegalStateException(
-                            "the snapshot took too long, another one was started, or this node is stopping");
+                            "the snapshot took too long, another one was started, or the server is stopping");
                 }
                 if (segments == null) {
                     segments = table.segments();

@@ -61,6 +61,7 @@ final class ClusterNode implements AutoCloseable {
     private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofMinutes(1);
 
     private final String name;
+    private final boolean isSingleServer;
     private final ReplicatedEngine engine;
     private final ClusterAdmin control;
     private final ExecutorService background =
@@ -89,6 +90,7 @@ final class ClusterNode implements AutoCloseable {
             ObjectProvider<Drain> drain,
             FatalErrorHandler fatalErrors) {
         name = cluster.own().name();
+        isSingleServer = cluster.members().isEmpty();
         tls = cluster.bundle().isEmpty() ? null : tls(cluster, bundles, meters);
         try {
             // The commit is included because two builds may have the same version.
@@ -240,6 +242,7 @@ final class ClusterNode implements AutoCloseable {
         String problem = control.problem();
         return new ServiceStatus.Cluster(
                 name,
+                isSingleServer,
                 status.isReady() || problem == null ? status.unready() : problem,
                 log.leader(),
                 Math.max(0, log.committedIndex() - log.appliedIndex()),

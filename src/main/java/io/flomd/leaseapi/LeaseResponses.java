@@ -302,7 +302,7 @@ record LeaseResponses(EngineClock clock) {
             case UNKNOWN ->
                 ApiProblem.of(
                         ProblemType.NOT_CONFIRMED,
-                        "this node has lost contact with the cluster and does not know the result: retry the same request on this or another node");
+                        "this server cannot confirm the result at the moment: retry the same request, here or at another address of the service");
             case OTHER_REQUEST ->
                 ApiProblem.of(
                         ProblemType.OTHER_REQUEST,

@@ -28,11 +28,18 @@ public final class LockServiceHealth implements HealthIndicator {
                 .withDetail("port", now.port())
                 .withDetail("listening", now.listening())
                 .withDetail("draining", now.draining())
-                .withDetail("durability", now.cluster() == null ? "in memory, one node" : "on the disks of a majority");
+                .withDetail("durability", durability(now.cluster()));
         addTls(health, now.tls());
         addDiscovery(health, now.discovery());
         addCluster(health, now.cluster());
         return health.build();
+    }
+
+    private static String durability(ServiceStatus.@Nullable Cluster cluster) {
+        if (cluster == null) {
+            return "in memory, one node";
+        }
+        return cluster.isSingleServer() ? "on this server's disk" : "on the disks of a majority";
     }
 
     private static void addTls(Health.Builder health, ServiceStatus.@Nullable Tls tls) {
@@ -57,6 +64,7 @@ public final class LockServiceHealth implements HealthIndicator {
         }
     }
 
+    /** A single server has these details too, because the monitoring of earlier releases may read them. */
     private static void addCluster(Health.Builder health, ServiceStatus.@Nullable Cluster cluster) {
         if (cluster != null) {
             health.withDetail("node", cluster.node())

@@ -32,10 +32,11 @@ public record ServiceStatus(
 
     /**
      * State of this node in its cluster. {@code unready} says why the node accepts no clients, and is null if it
-     * accepts them.
+     * accepts them. A single server is persistent, but has no members in its settings.
      */
     public record Cluster(
             String node,
+            boolean isSingleServer,
             @Nullable String unready,
             @Nullable String leader,
             long behind,

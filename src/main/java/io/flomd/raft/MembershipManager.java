@@ -197,7 +197,9 @@ final class MembershipManager {
         try {
             directory.store(next);
             if (next.state() == State.MEMBER) {
-                LOG.info("this node, {}, is now a member of the cluster {}", next.id(), next.cluster());
+                if (!settings.isSingleServer()) {
+                    LOG.info("this node, {}, is now a member of the cluster {}", next.id(), next.cluster());
+                }
                 node.openLog(next);
             } else if (next.state() == State.REMOVED) {
                 LOG.warn("this node was removed from the cluster by {}", next.removal());

@@ -220,7 +220,9 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
         started.connections.start();
         started.stalls.start();
-        started.members.start();
+        if (!settings.isSingleServer()) {
+            started.members.start();
+        }
         started.clocks.start(started.changes::transferLeadership);
         started.probe.start(started.clocks::onElected);
     }
@@ -290,7 +292,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
         }
         Running current = running;
         return current == null
-                ? CompletableFuture.failedFuture(new IllegalStateException("this node is starting"))
+                ? CompletableFuture.failedFuture(new IllegalStateException("the server is starting"))
                 : current.node.propose(entry);
     }
 
@@ -371,6 +373,9 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     @Override
     public @Nullable String problem() {
         String hanging = requireRunning().stalls.problem();
+        if (settings.isSingleServer()) {
+            return hanging != null || isSoleVoter() ? hanging : "the server is loading its data";
+        }
         String problem = hanging == null ? requireRunning().probe.problem() : hanging;
         return problem == null && status().leader() == null
                 ? "the cluster has no leader: a majority of the members must be running and able to reach each other"
@@ -544,7 +549,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     private Running requireRunning() {
         Running current = running;
         if (current == null) {
-            throw new IllegalStateException("this node is starting");
+            throw new IllegalStateException("the server is starting");
         }
         return current;
     }

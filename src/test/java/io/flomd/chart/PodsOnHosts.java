@@ -75,7 +75,7 @@ final class PodsOnHosts implements AutoCloseable {
                 for (int i = 0; i < names().size(); i++) {
                     publish(names().get(i), NETWORK + (i + 1));
                 }
-                awaitLog("this node is accepting clients");
+                awaitLog(" is accepting clients");
             }
         } catch (IOException | RuntimeException | AssertionError e) {
             networks.close();
@@ -168,7 +168,7 @@ final class PodsOnHosts implements AutoCloseable {
 
     /** Waits until every running pod accepts both lock clients and HTTP clients. */
     void awaitClients() {
-        awaitLog("this node is accepting clients");
+        awaitLog(" is accepting clients");
         awaitLog("is up after");
     }
 

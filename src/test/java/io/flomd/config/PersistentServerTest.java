@@ -15,21 +15,32 @@ import io.flomd.table.WholeTable;
 import io.flomd.table.model.LeaseKey;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 @Tag("slow")
 class PersistentServerTest {
     private static final LockRequest JOB = LockRequest.of("/job").notWaiting();
 
+    /** Matches whole words, but not the names of settings, loggers and threads. */
+    private static final String CLUSTER_TERMS = "(?i)(?<![\\w.-])(nodes?|leaders?|majority|members?|cluster)\\b";
+
     @TempDir
     private Path directory;
 
+    private ConfigurableApplicationContext launch() {
+        return StartTest.start("--flom.discovery.enabled=false", "--flom.cluster.data-directory=" + directory);
+    }
+
     private ConfigurableApplicationContext start() {
-        ConfigurableApplicationContext server =
-                StartTest.start("--flom.discovery.enabled=false", "--flom.cluster.data-directory=" + directory);
+        ConfigurableApplicationContext server = launch();
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> server.getBean(LockServiceHealth.class).status().isReady());
         return server;
@@ -40,6 +51,31 @@ class PersistentServerTest {
                         "127.0.0.1", server.getBean(FlomServer.class).port()))
                 .lease(Duration.ofMinutes(1))
                 .build());
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void usesNoClusterTermsInLogOutputAndHealthDetails(CapturedOutput output) {
+        Set<Object> details = new HashSet<>();
+        for (int starts = 0; starts < 2; starts++) {
+            try (ConfigurableApplicationContext server = launch()) {
+                LockServiceHealth health = server.getBean(LockServiceHealth.class);
+                await().atMost(Duration.ofMinutes(2))
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(() -> {
+                            details.addAll(health.health().getDetails().values());
+                            return health.status().isReady();
+                        });
+                assertThat(health.health().getDetails())
+                        .containsEntry("durability", "on this server's disk")
+                        .containsKeys("node", "cluster", "leader", "entriesBehind", "leaseLeftMillis");
+                server.getBean(LockEngine.class).stopServing();
+                details.addAll(health.health().getDetails().values());
+            }
+        }
+
+        assertThat(details.toString()).contains("stopping").doesNotContainPattern(CLUSTER_TERMS);
+        assertThat(output.getAll()).contains("this server is accepting clients").doesNotContainPattern(CLUSTER_TERMS);
     }
 
     @Test

@@ -108,7 +108,7 @@ class SystemdReportsTest {
     }
 
     private static ServiceStatus of(@Nullable String unready) {
-        ServiceStatus.Cluster node = new ServiceStatus.Cluster("n1", unready, null, 0, 0, null);
+        ServiceStatus.Cluster node = new ServiceStatus.Cluster("n1", false, unready, null, 0, 0, null);
         return new ServiceStatus("127.0.0.1", 28015, true, false, null, null, node);
     }
 }

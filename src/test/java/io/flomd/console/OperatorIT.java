@@ -10,10 +10,13 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import io.flomd.engine.LockSession;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests an operator's tasks during an incident: check the environment, find the blocking holder, and revoke its lock,
@@ -54,6 +57,29 @@ class OperatorIT extends ConsoleFixture {
         Locator nodes = page.getByLabel("Nodes");
         assertThat(nodes).containsText("lease 7 s");
         assertThat(nodes.locator("tr")).containsText(new String[] {"leader", "12 entries behind", "not responding"});
+    }
+
+    @Test
+    void usesNoClusterTermsForPersistentSingleServer(@TempDir Path data) {
+        Pattern terms = Pattern.compile("node|leader|majority|cluster", Pattern.CASE_INSENSITIVE);
+        try (ServiceWithClients single = new ServiceWithClients("--flom.cluster.data-directory=" + data);
+                Page page = browser().open()) {
+            page.navigate(single.page(""));
+            assertThat(page.getByText("Ready", new Page.GetByTextOptions().setExact(true)))
+                    .isVisible();
+            single.client("anna@web1 backup.sh[4711]", "/single");
+            assertThat(row(page, "/single")).isVisible();
+            button(page, "Ready").click();
+            assertThat(page.getByRole(AriaRole.DIALOG)).containsText("On disk");
+            assertThat(page.locator("body")).not().containsText(terms);
+            assertThat(page.getByTitle(terms)).hasCount(0);
+
+            alter(page, "info", info -> info.replace("\"ready\":true", "\"ready\":false"));
+            alter(page, "cluster", status -> status.replace("\"ready\":true", "\"unready\":\"the disk hangs\""));
+            assertThat(page.getByRole(AriaRole.DIALOG)).containsText("No locks are granted, because the disk hangs.");
+            assertThat(page.locator("body")).not().containsText(terms);
+            page.unrouteAll();
+        }
     }
 
     @Test
