@@ -8,6 +8,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
+import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,11 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class FirewallIT {
-    private static final String RELEASE_1_1_0 = "72a7151";
     private static final String ALL_PORTS = "8080, 28015, 28016";
     private static final Duration GRANT_LIMIT = Duration.ofSeconds(20);
 
-    /** This is longer than the time until a resignation, and than the time for which the former leader declines votes. */
+    /**
+     * This is longer than the time until a resignation, and than the time for which the former leader declines votes.
+     */
     private static final Duration CALM = Duration.ofSeconds(20);
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -91,7 +93,7 @@ class FirewallIT {
     @Test
     void leaderYieldsToFollowersOfEarlierReleaseOnlyWhenTheyCannotCallIt() {
         String leader = nodes.leader();
-        restart(nodes.others(leader), OtherBuilds.earlier(RELEASE_1_1_0));
+        restart(nodes.others(leader), OtherBuilds.earlier(Releases.LATEST));
         try {
             assertThat(idleLeader()).isEqualTo(leader);
             checkLeaderYields(leader, "input", ALL_PORTS, "drop");
