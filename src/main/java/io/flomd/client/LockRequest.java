@@ -556,6 +556,10 @@ public final class LockRequest {
         return with(new RequestOptions(priority(), group(), reason(), List.of()));
     }
 
+    LockRequest withoutKeepTime() {
+        return with(new RequestTerms(waitLimitMillis(), holdMillis(), 0, isOwnedByThread()));
+    }
+
     /** Returns a copy without priority and group, which only matter to a request that waits. */
     LockRequest withoutQueueOptions() {
         return with(new RequestOptions(0, null, reason(), options.beside()));

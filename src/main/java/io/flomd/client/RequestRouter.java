@@ -64,6 +64,23 @@ final class RequestRouter {
         }
     }
 
+    /** Implements {@link JobLocks#acquire}. */
+    HeldLock acquireForJob(LockRequest request, Call call) throws InterruptedException {
+        if (!SeveralLocks.isOversized(request)) {
+            return acquire(request, call);
+        }
+        requireLeaseIfNeeded(request);
+        requireNoDeadlockInThread(request);
+        try {
+            return acquireSeveral(request, call);
+        } catch (LockNotAcquiredException e) {
+            if (e.scope() != Refusals.Scope.UNSUPPORTED) {
+                throw e;
+            }
+            return acquireOneByOne(request, call, e);
+        }
+    }
+
     private void requireNoDeadlockInThread(LockRequest request) {
         for (LockRequest part : request.parts()) {
             boolean mayDeadlock = part.isOwnedByThread() && part.mayWait() && !part.hasParent();
@@ -99,8 +116,12 @@ final class RequestRouter {
         if (!plain.isCompound()) {
             return acquireOne(plain, call);
         }
-        SeveralLocks several = SeveralLocks.acquire(plain.parts(), this, call.forSeveralLocks());
-        return hold(new HeldLock(client, several, plain), several);
+        return acquireSeveral(plain, call);
+    }
+
+    private HeldLock acquireSeveral(LockRequest request, Call call) throws InterruptedException {
+        SeveralLocks several = SeveralLocks.acquire(request, this, call.forSeveralLocks());
+        return hold(new HeldLock(client, several, request), several);
     }
 
     HeldLock acquireOne(LockRequest request, Call call) throws InterruptedException {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without a lease, each lock has its own connection, because revoking a lock closes its connection.
  *
+ * <p>The hold time and the keep time of a {@linkplain JobLocks#acquire job's request} start when all locks are granted.
+ * Only the last lock has the hold time, and the client releases the others when it expires.
+ *
  * @param locks the locks in the order of acquisition
  */
 record SeveralLocks(List<HeldLock> locks) implements LockHandle {
@@ -83,7 +86,8 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
      * Acquires the locks in order, and releases them all if one is refused. Starts over after a deadlock, or if one
      * lock was lost while the others were being acquired.
      */
-    static SeveralLocks acquire(List<LockRequest> parts, RequestRouter router, Call call) throws InterruptedException {
+    static SeveralLocks acquire(LockRequest request, RequestRouter router, Call call) throws InterruptedException {
+        List<LockRequest> parts = request.withoutKeepTime().parts();
         int deadlocks = 0;
         while (true) {
             SeveralLocks granted = new SeveralLocks(new ArrayList<>());
@@ -92,8 +96,15 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
                 for (LockRequest part : parts) {
                     granted.locks.add(router.acquireOne(part, call));
                 }
-                isComplete = granted.locks.stream().allMatch(lock -> lock.loss() == null);
-                if (isComplete) {
+                if (granted.locks.stream()
+                        .map(HeldLock::loss)
+                        .allMatch(loss -> loss == null || Losses.isEndOfHoldTime(loss))) {
+                    if (request.keepMillis() > 0) {
+                        granted.keepFor(Duration.ofMillis(request.keepMillis()));
+                        // A lock that is lost meanwhile is reported by watch().
+                        granted.locks.forEach(lock -> lock.handle.awaitRecorded(false));
+                    }
+                    isComplete = true;
                     granted.locks.forEach(lock -> lock.isProvisional = false);
                     return granted;
                 }
@@ -155,7 +166,6 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
         RunAll.run(calls);
     }
 
-    /** Always throws, because locks that are acquired one at a time cannot have a maximum hold time. */
     @Override
     public boolean extend(Duration time, Duration limit) {
         return last().extend(time, limit);
@@ -174,7 +184,12 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     @Override
     public void watch(HeldLock whole) {
         for (HeldLock lock : locks) {
-            lock.onLost(loss -> whole.onLoss(lossWith(lock, loss)));
+            lock.onLost(loss -> {
+                whole.onLoss(lossWith(lock, loss));
+                if (Losses.isEndOfHoldTime(loss)) {
+                    drop();
+                }
+            });
         }
     }
 

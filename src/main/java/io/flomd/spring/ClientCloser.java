@@ -1,8 +1,13 @@
 package io.flomd.spring;
 
 import io.flomd.client.FlomClient;
+import io.flomd.client.JobLocks;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,11 +19,16 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
  * Closes the application's clients after all other beans are destroyed, so that running jobs keep their locks until
- * they finish. This class implements {@link BeanFactoryPostProcessor} only because Spring destroys beans of that type
- * last.
+ * they finish. A job that has outlasted the shutdown timeout is told that its lock is lost, but the lock is released
+ * only when the job has ended.
+ *
+ * <p>This class implements {@link BeanFactoryPostProcessor} only because Spring destroys beans of that type last.
  */
 final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefinitionPostProcessor, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCloser.class);
+
+    /** How long an interrupted job may delay the exit. If it ends in time, the next holder need not await the TTL. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final List<FlomClient> clients = new CopyOnWriteArrayList<>();
     private volatile @Nullable RunningJobs jobs;
@@ -54,12 +64,22 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
         if (running != null) {
             running.awaitLateJobs();
         }
+        List<CompletableFuture<Void>> closing = new ArrayList<>();
         for (FlomClient client : clients) {
             try {
-                client.close();
+                closing.add(JobLocks.closeAfter(
+                        client,
+                        running == null ? CompletableFuture.completedFuture(null) : running.endOfHolders(client)));
             } catch (RuntimeException e) {
                 LOG.warn("A listener failed while its client was closing", e);
             }
+        }
+        CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (!closing.stream().allMatch(CompletableFuture::isDone)) {
+            LOG.warn(
+                    "A job is still running after the shutdown timeout. The application's locks stay taken until the job ends, or until the lease expires after this process has exited");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.flomd.spring;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
+import io.flomd.client.JobLocks;
 import io.flomd.client.LockLoss;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockNotAcquiredException.Reason;
@@ -73,7 +74,7 @@ final class ObservedClient {
         if (jobs == null) {
             return acquireObserved(request, interruptible);
         }
-        RunningJobs.Job job = jobs.begin();
+        RunningJobs.Job job = jobs.begin(client);
         ObservedLock lock = null;
         boolean hasStarted = false;
         try {
@@ -95,7 +96,7 @@ final class ObservedClient {
         Observation wait = observations.begin("wait", request);
         String outcome = "failed";
         try {
-            HeldLock held = interruptible ? client.acquire(request) : client.acquireUninterruptibly(request);
+            HeldLock held = interruptible ? JobLocks.acquire(client, request) : client.acquireUninterruptibly(request);
             held.onLost(loss -> logLoss(request, loss));
             ObservedLock lock = new ObservedLock(client, held, observations.begin("hold", request));
             outcome = "acquired";

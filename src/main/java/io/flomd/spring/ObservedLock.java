@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** A held lock, together with the observation that measures how long it is held. */
 final class ObservedLock {
 
-    /** Completed when the lock is released or lost. */
+    /** Completed when the lock is released. */
     final CompletableFuture<Void> end = new CompletableFuture<>();
 
     private final FlomClient client;

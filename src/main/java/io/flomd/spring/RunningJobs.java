@@ -1,5 +1,7 @@
 package io.flomd.spring;
 
+import io.flomd.client.FlomClient;
+import io.flomd.client.LockLoss;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
@@ -33,7 +35,12 @@ final class RunningJobs implements SmartLifecycle {
     static final class Job {
         private final Thread thread = Thread.currentThread();
         private final CompletableFuture<Void> end = new CompletableFuture<>();
+        private final FlomClient client;
         private Stage stage = Stage.WAITING;
+
+        private Job(FlomClient client) {
+            this.client = client;
+        }
     }
 
     /**
@@ -61,15 +68,16 @@ final class RunningJobs implements SmartLifecycle {
      *
      * @throws CancellationException if the clients are about to close
      */
-    synchronized Job begin() {
+    synchronized Job begin(FlomClient client) {
         requireOpen();
-        Job job = new Job();
+        Job job = new Job(client);
         jobs.add(job);
         return job;
     }
 
     /**
-     * Marks the job as running until its lock is released or lost.
+     * Marks the job as running until its lock is released or lost. A job whose client is closing still has its lock at
+     * the server, so it counts as running until it releases it.
      *
      * @throws CancellationException if the clients are about to close
      */
@@ -78,8 +86,16 @@ final class RunningJobs implements SmartLifecycle {
             requireOpen();
             job.stage = isStopping ? Stage.RUNNING_LATE : Stage.RUNNING;
         }
-        lock.held().onLost(loss -> lock.end.complete(null));
+        lock.held().onLost(loss -> {
+            if (loss.kind() != LockLoss.Kind.CLOSED_BY_CLIENT || !isClosing()) {
+                end(job);
+            }
+        });
         CompletableFuture<Void> unused = lock.end.thenRun(() -> end(job));
+    }
+
+    private synchronized boolean isClosing() {
+        return isClosing;
     }
 
     void end(Job job) {
@@ -132,9 +148,14 @@ final class RunningJobs implements SmartLifecycle {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // The wait has timed out. The remaining jobs lose their locks, and ObservedClient logs that.
+            // The wait has timed out. ClientCloser tells the remaining jobs to stop.
             return;
         }
+    }
+
+    /** Returns a future that completes when the jobs that hold a lock of this client have finished. */
+    CompletableFuture<Void> endOfHolders(FlomClient client) {
+        return endOf(job -> job.client == client && job.stage != Stage.WAITING);
     }
 
     /**

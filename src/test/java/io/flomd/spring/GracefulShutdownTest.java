@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
+import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.server.TestServer;
@@ -88,6 +89,13 @@ class GracefulShutdownTest {
             mayEnd.await();
             return LockedScope.isHeld();
         }
+
+        /** Ignores interrupts, as a blocking socket call does. */
+        @Locked("/task")
+        public Void runStubbornly(CountDownLatch started, CompletableFuture<Void> mayEnd) {
+            started.countDown();
+            return mayEnd.join();
+        }
     }
 
     /**
@@ -134,6 +142,45 @@ class GracefulShutdownTest {
                         mayEnd.countDown();
                         assertThat(job.join()).isTrue();
                         closer.join();
+                    });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void releasesLockOfJobThatOutlastsTheTimeoutOnlyWhenItEnds(boolean isStubborn) {
+        CountDownLatch started = new CountDownLatch(1);
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        LockRequest request = LockRequest.of("/task");
+        try (TestServer server = new TestServer(Instance.LEASES);
+                Instance other = new Instance(server.address().getPort(), Duration.ofSeconds(30))) {
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(LifecycleAutoConfiguration.class))
+                    .withConfiguration(Starter.configurations())
+                    .withPropertyValues(
+                            "flom.client.server=127.0.0.1:" + server.address().getPort(),
+                            "flom.client.lease=" + (isStubborn ? "6s" : "1h"),
+                            "spring.lifecycle.timeout-per-shutdown-phase=10ms")
+                    .withBean(Tasks.class)
+                    .run(context -> {
+                        Tasks tasks = context.getBean(Tasks.class);
+                        CompletableFuture<Object> job = other.begin(() -> isStubborn
+                                ? tasks.runStubbornly(started, mayEnd)
+                                : tasks.run(started, new CountDownLatch(1)));
+                        started.await();
+                        context.close();
+                        if (isStubborn) {
+                            assertThat(other.client.tryAcquire(request.waitingAtMost(Duration.ofSeconds(6))))
+                                    .as("the lock, for longer than the TTL")
+                                    .isEmpty();
+                            mayEnd.complete(null);
+                        }
+                        assertThat(job)
+                                .failsWithin(Instance.LIMIT)
+                                .withThrowableThat()
+                                .withCauseInstanceOf(isStubborn ? LockLostException.class : InterruptedException.class);
+                        assertThat(other.client.tryAcquire(request.waitingAtMost(Instance.LIMIT)))
+                                .isPresent();
                     });
         }
     }

@@ -1,0 +1,42 @@
+package io.flomd.client;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Operations for a framework that runs jobs in the client's process, and therefore knows when they end.
+ *
+ * <p><b>Internal:</b> public only for the Spring Boot starter.
+ */
+public final class JobLocks {
+    private JobLocks() {}
+
+    /**
+     * Like {@link FlomClient#acquire}, but a request of any size may have a hold time, a keep time or a group. The
+     * client itself ends the hold time of a large request, so the locks must not {@linkplain FlomClient#leave outlive}
+     * it.
+     */
+    public static HeldLock acquire(FlomClient client, LockRequest request) throws InterruptedException {
+        FlomClient.requireNoInterrupt(request);
+        return client.router.acquireForJob(request, Call.begin(client.settings(), true));
+    }
+
+    /**
+     * Like {@link FlomClient#close}, but releases the locks only when their jobs have ended. The loss listeners run at
+     * once. If the process exits first, the server treats that as a crash.
+     *
+     * @return a future that completes when the client is closed
+     */
+    public static CompletableFuture<Void> closeAfter(FlomClient client, CompletableFuture<?> endOfJobs) {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        client.close(release -> {
+            CompletableFuture<Void> unused = endOfJobs.thenRun(() -> {
+                try {
+                    release.run();
+                } finally {
+                    closed.complete(null);
+                }
+            });
+        });
+        return closed;
+    }
+}
