@@ -39,6 +39,18 @@ public final class LossInterrupt {
         }
     }
 
+    /**
+     * Undoes all starts for a lock that is no longer held and whose holder may never call {@link #stop}. The interrupt
+     * is delivered now, so that it cannot reach the thread's next task.
+     */
+    public synchronized void finish() {
+        LockLoss loss = lock.loss();
+        if (!hasInterrupted) {
+            interrupt(loss == null ? LockLoss.UNCONFIRMED : loss);
+        }
+        starts = 0;
+    }
+
     /** Undoes one {@link #start}. The last call clears the interrupt, which could otherwise affect unrelated work. */
     public synchronized void stop() {
         starts--;

@@ -38,6 +38,8 @@ import org.springframework.boot.convert.DurationUnit;
  *     of the JVM.
  * @param crashDetection Whether the server frees the locks a second after this process has ended. Turn this on only if
  *     no child process or database statement can outlive the process.
+ * @param jpaRefresh What a locked call does with JPA entities that have changed since they were read: refresh them
+ *     unless that hides a conflict (safe), also adopt new versions and deletions (adopt), or nothing (off).
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,
@@ -65,7 +67,8 @@ public record FlomClientProperties(
         @DefaultValue("") String token,
         @DefaultValue("") String tokenFile,
         @DefaultValue("") String caFile,
-        @DefaultValue("false") boolean crashDetection) {
+        @DefaultValue("false") boolean crashDetection,
+        @DefaultValue("safe") JpaRefresh jpaRefresh) {
     static final String PREFIX = "flom.client";
 
     private static final String MULTICAST = "multicast:";
@@ -79,6 +82,42 @@ public record FlomClientProperties(
         if (registry.isBlank()) {
             throw new IllegalArgumentException(PREFIX + ".registry must not be empty");
         }
+    }
+
+    /** Creates properties with the default JPA refresh. */
+    public FlomClientProperties(
+            String server,
+            Duration lease,
+            Duration tryTimeout,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration reconnectTimeout,
+            String tlsBundle,
+            String registry,
+            boolean interruptOnLoss,
+            Leader leader,
+            Shedlock shedlock,
+            String token,
+            String tokenFile,
+            String caFile,
+            boolean crashDetection) {
+        this(
+                server,
+                lease,
+                tryTimeout,
+                connectTimeout,
+                answerTimeout,
+                reconnectTimeout,
+                tlsBundle,
+                registry,
+                interruptOnLoss,
+                leader,
+                shedlock,
+                token,
+                tokenFile,
+                caFile,
+                crashDetection,
+                JpaRefresh.SAFE);
     }
 
     /** Creates properties without a token and without crash detection. */
@@ -154,8 +193,19 @@ public record FlomClientProperties(
      *
      * @param atMost Whether a lock expires after its lockAtMostFor (configured), or is held until the job finishes or
      *     the application's lease expires (lease).
+     * @param interruptCaller Whether a lost lock also interrupts a thread that has called the LockProvider itself.
      */
-    public record Shedlock(@DefaultValue("configured") JobEnd atMost) {}
+    public record Shedlock(
+            @DefaultValue("configured") JobEnd atMost,
+            @DefaultValue("false") boolean interruptCaller) {
+        @ConstructorBinding
+        public Shedlock {}
+
+        /** Creates settings that interrupt only the jobs that ShedLock runs. */
+        public Shedlock(JobEnd atMost) {
+            this(atMost, false);
+        }
+    }
 
     /**
      * Parses {@code flom.client.server}.

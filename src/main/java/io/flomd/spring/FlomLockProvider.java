@@ -14,6 +14,8 @@ import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
@@ -21,13 +23,15 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>A job named {@code report} locks the resource {@code /shedlock/report}. If a process dies, its locks are released
  * when its lease expires, even if {@code lockAtMostFor} is longer. A job that loses its lock before
- * {@code lockAtMostFor} is therefore interrupted. Thread-safe.
+ * {@code lockAtMostFor} is therefore interrupted, if ShedLock runs it. A thread that calls {@link #lock} itself is not
+ * interrupted by default, because it may have passed the lock on and begun other work. Thread-safe.
  */
 public final class FlomLockProvider implements ExtensibleLockProvider {
     private static final String PARENT = "shedlock";
 
     private final ObservedClient client;
     private final JobEnd atMost;
+    private final boolean interruptsCaller;
 
     /**
      * Creates a provider whose locks expire after {@code lockAtMostFor}.
@@ -45,10 +49,22 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
      * @param atMost whether {@code lockAtMostFor} applies
      */
     public FlomLockProvider(FlomClient client, JobEnd atMost) {
-        this(new ObservedClient(client), atMost);
+        this(client, atMost, false);
     }
 
-    FlomLockProvider(ObservedClient client, JobEnd atMost) {
+    /**
+     * Creates a provider.
+     *
+     * @param client a client with a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease}
+     * @param atMost whether {@code lockAtMostFor} applies
+     * @param interruptsCaller whether a loss also interrupts a thread that has called {@link #lock} itself
+     */
+    public FlomLockProvider(FlomClient client, JobEnd atMost, boolean interruptsCaller) {
+        this(new ObservedClient(client), atMost, interruptsCaller);
+    }
+
+    FlomLockProvider(ObservedClient client, JobEnd atMost, boolean interruptsCaller) {
+        this.interruptsCaller = interruptsCaller;
         this.client = client;
         this.atMost = atMost;
     }
@@ -68,11 +84,27 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
         if (configuration.getLockAtLeastFor().toMillis() > 0) {
             request = request.keepFor(configuration.getLockAtLeastFor());
         }
+        boolean interrupts = interruptsCaller || isCalledByTaskExecutor();
         return client.tryAcquireUninterruptibly(request).map(lock -> {
             LossInterrupt interrupt = new LossInterrupt(lock.held(), false);
-            interrupt.start();
+            if (interrupts) {
+                interrupt.start();
+            }
             return new JobLock(configuration, lock, interrupt, atMost);
         });
+    }
+
+    /**
+     * Whether the caller is a {@link LockingTaskExecutor}, which runs the job and unlocks on the calling thread.
+     * ShedLock does not tell a provider that. Providers and proxies that wrap this one are skipped.
+     */
+    private static boolean isCalledByTaskExecutor() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+                        .filter(type -> !LockProvider.class.isAssignableFrom(type)
+                                && !type.getName().startsWith("org.springframework."))
+                        .limit(1)
+                        .anyMatch(LockingTaskExecutor.class::isAssignableFrom));
     }
 
     /** ShedLock allows a time of zero, which flomd does not. */
@@ -102,6 +134,15 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration next) {
+            Optional<SimpleLock> extended = tryExtend(next);
+            if (extended.isEmpty()) {
+                // ShedLock never unlocks a lock whose extension has failed.
+                interrupt.finish();
+            }
+            return extended;
+        }
+
+        private Optional<SimpleLock> tryExtend(LockConfiguration next) {
             HeldLock held = lock.held();
             if (!held.isHeld()) {
                 return Optional.empty();

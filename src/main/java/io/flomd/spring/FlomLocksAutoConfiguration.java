@@ -8,6 +8,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 
 /**
  * Auto-configures the support for {@link Locked} methods.
@@ -35,8 +36,8 @@ public class FlomLocksAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     @ConditionalOnClass(name = LockedInterceptor.TRANSACTIONS)
-    static LockedStartAdvisor flomLockedStartAdvisor(LockedAdvisor advisor) {
-        return new LockedStartAdvisor(advisor.methods);
+    static LockedStartAdvisor flomLockedStartAdvisor(LockedAdvisor advisor, Environment environment) {
+        return new LockedStartAdvisor(advisor.methods, environment);
     }
 
     /**
@@ -54,5 +55,11 @@ public class FlomLocksAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LockedCallbacks flomLockedCallbacks(LockedAdvisor advisor) {
         return new LockedCallbacks(advisor.methods);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static RetriedCallers flomRetriedCallers() {
+        return new RetriedCallers();
     }
 }

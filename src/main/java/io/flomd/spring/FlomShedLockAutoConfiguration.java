@@ -22,6 +22,8 @@ public class FlomShedLockAutoConfiguration {
     @ConditionalOnMissingBean(LockProvider.class)
     FlomLockProvider flomLockProvider(ObservedClients clients, FlomClientProperties properties) {
         return new FlomLockProvider(
-                clients.ofJobs("shedlock", ""), properties.shedlock().atMost());
+                clients.ofJobs("shedlock", ""),
+                properties.shedlock().atMost(),
+                properties.shedlock().interruptCaller());
     }
 }

@@ -46,6 +46,7 @@ final class LockedInterceptor implements MethodInterceptor {
     private final LockedMethods methods;
     private final BeanFactory beans;
     private final Map<String, ObservedClient> clients = new ConcurrentHashMap<>();
+    private final RetryGuard guard = new RetryGuard(this::attempt);
 
     LockedInterceptor(LockedMethods methods, BeanFactory beans) {
         this.methods = methods;
@@ -60,6 +61,10 @@ final class LockedInterceptor implements MethodInterceptor {
 
     @Override
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        return guard.invoke(call);
+    }
+
+    private @Nullable Object attempt(MethodInvocation call) throws Throwable {
         Object target = call.getThis();
         LockedMethod locked = target == null ? null : methods.find(call.getMethod(), target.getClass());
         if (locked == null) {
@@ -86,6 +91,14 @@ final class LockedInterceptor implements MethodInterceptor {
             if (!hasReturned || !running.hasCommittedWholly()) {
                 throw running.hasCommitted() ? new LockLostAfterCommitException(e) : e;
             }
+        } catch (Throwable failure) {
+            // The interrupt after a loss surfaces as the method's own exception, which must not be retried either.
+            for (Throwable suppressed : failure.getSuppressed()) {
+                if (suppressed instanceof LockLostException lost && running.hasCommitted()) {
+                    failure.addSuppressed(new LockLostAfterCommitException(lost));
+                }
+            }
+            throw failure;
         }
         return result;
     }

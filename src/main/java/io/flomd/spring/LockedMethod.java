@@ -74,11 +74,6 @@ final class LockedMethod {
     private static final List<String> CALLBACKS =
             List.of("jakarta.annotation.PostConstruct", "jakarta.annotation.PreDestroy");
 
-    private static final List<String> RETRIES = List.of(
-            "io.github.resilience4j.retry.annotation.Retry",
-            "org.springframework.resilience.annotation.Retryable",
-            "org.springframework.retry.annotation.Retryable");
-
     static final String CALLBACK_MESSAGE =
             "Spring calls init and destroy methods without the proxy, so the method would run without the lock; call a locked method of another bean from it";
 
@@ -113,7 +108,7 @@ final class LockedMethod {
         this.client = resolve(locked.client());
         this.onBusy = locked.onBusy();
         this.onLost = locked.onLost();
-        this.isRetried = hasAny(method, RETRIES) || hasAny(method.getDeclaringClass(), RETRIES);
+        this.isRetried = RetryGuard.isRetried(method) || RetryGuard.isRetried(method.getDeclaringClass());
         try {
             Duration given = duration("waitFor", locked.waitFor());
             this.wait = given != null ? given : onBusy == Locked.OnBusy.SKIP ? Duration.ZERO : DEFAULT_WAIT;

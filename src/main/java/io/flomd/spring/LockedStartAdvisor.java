@@ -5,7 +5,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
-import org.springframework.util.ClassUtils;
+import org.springframework.core.env.Environment;
 
 /**
  * Records the transactions in which a {@link Locked} method starts, after Spring has applied their propagation.
@@ -19,8 +19,8 @@ final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
     private final transient LockedMethods methods;
 
-    LockedStartAdvisor(LockedMethods methods) {
-        super(new Start());
+    LockedStartAdvisor(LockedMethods methods, Environment environment) {
+        super(new Start(LockedTransactions.hasJpa() ? new PersistenceContexts(environment) : null));
         this.methods = methods;
         setClassFilter(methods);
         setOrder(LOWEST_PRECEDENCE);
@@ -31,12 +31,7 @@ final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
         return methods.find(method, target) != null;
     }
 
-    private static final class Start implements MethodInterceptor {
-        private final @Nullable PersistenceContexts contexts =
-                ClassUtils.isPresent(PersistenceContexts.SPRING_ORM, getClass().getClassLoader())
-                        ? new PersistenceContexts()
-                        : null;
-
+    private record Start(@Nullable PersistenceContexts contexts) implements MethodInterceptor {
         @Override
         public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
             ThreadLocks.Call call = ThreadLocks.innermostCall();

@@ -9,6 +9,7 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.util.ClassUtils;
 
 /**
  * Adds a listener to each of the application's transaction managers. The listener prevents a commit after a lock was
@@ -18,6 +19,13 @@ final class LockedTransactions implements BeanPostProcessor {
     /** The number of transaction managers that bind transactions to threads, which excludes reactive ones. */
     private final AtomicInteger managers = new AtomicInteger();
 
+    /** Whether the classes that use Spring's JPA support can be loaded. */
+    static boolean hasJpa() {
+        ClassLoader loader = LockedTransactions.class.getClassLoader();
+        return ClassUtils.isPresent(PersistenceContexts.SPRING_ORM, loader)
+                && ClassUtils.isPresent(PersistenceContexts.JPA, loader);
+    }
+
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ConfigurableTransactionManager manager) {
@@ -25,16 +33,22 @@ final class LockedTransactions implements BeanPostProcessor {
             if (isThreadBound) {
                 managers.incrementAndGet();
             }
-            Listener listener = new Listener(isThreadBound);
-            try {
-                manager.addListener(listener);
-            } catch (UnsupportedOperationException immutable) {
-                List<TransactionExecutionListener> all = new ArrayList<>(manager.getTransactionExecutionListeners());
-                all.add(listener);
-                manager.setTransactionExecutionListeners(all);
+            add(manager, new Listener(isThreadBound));
+            if (isThreadBound && hasJpa()) {
+                add(manager, new JpaCommits(bean));
             }
         }
         return bean;
+    }
+
+    private static void add(ConfigurableTransactionManager manager, TransactionExecutionListener listener) {
+        try {
+            manager.addListener(listener);
+        } catch (UnsupportedOperationException immutable) {
+            List<TransactionExecutionListener> all = new ArrayList<>(manager.getTransactionExecutionListeners());
+            all.add(listener);
+            manager.setTransactionExecutionListeners(all);
+        }
     }
 
     private final class Listener implements TransactionExecutionListener {
@@ -63,7 +77,7 @@ final class LockedTransactions implements BeanPostProcessor {
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             if (transaction.isNewTransaction()) {
-                TransactionWatch.flushAndCheck(transaction);
+                TransactionWatch.commitCheck().ifPresent(Runnable::run);
             }
         }
     }

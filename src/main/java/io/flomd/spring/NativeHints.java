@@ -21,6 +21,9 @@ final class NativeHints implements RuntimeHintsRegistrar {
                 // Without this hint, a native image would consider spring-tx absent and release locks before the
                 // commit.
                 .registerTypeIfPresent(loader, LockedInterceptor.TRANSACTIONS)
+                .registerTypeIfPresent(loader, RetryGuard.SPRING_RETRY_CONTEXTS, MemberCategory.INVOKE_PUBLIC_METHODS)
+                .registerTypeIfPresent(loader, RetryGuard.SPRING_RETRY_CONTEXT, MemberCategory.INVOKE_PUBLIC_METHODS)
+                .registerTypeIfPresent(loader, PersistenceContexts.JPA)
                 .registerTypeIfPresent(loader, PersistenceContexts.SPRING_ORM)
                 .registerTypeIfPresent(loader, PersistenceContexts.HIBERNATE);
     }

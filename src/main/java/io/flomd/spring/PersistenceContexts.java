@@ -5,9 +5,13 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -19,36 +23,71 @@ import org.springframework.util.ClassUtils;
  */
 final class PersistenceContexts {
     static final String SPRING_ORM = "org.springframework.orm.jpa.EntityManagerHolder";
+    static final String JPA = "jakarta.persistence.EntityManager";
     static final String HIBERNATE = "org.hibernate.engine.spi.SessionImplementor";
 
     private static final Logger LOG = LoggerFactory.getLogger(PersistenceContexts.class);
+    private static final boolean HAS_HIBERNATE =
+            ClassUtils.isPresent(HIBERNATE, PersistenceContexts.class.getClassLoader());
 
-    private final boolean hasHibernate =
-            ClassUtils.isPresent(HIBERNATE, getClass().getClassLoader());
-    private final Set<Method> warned = ConcurrentHashMap.newKeySet();
+    private record Warning(Method method, String obstacle) {}
+
+    private final JpaRefresh mode;
+    private final Set<Warning> warned = ConcurrentHashMap.newKeySet();
+
+    /** Reads its one property itself, because an application with its own client need not bind the others. */
+    PersistenceContexts(Environment environment) {
+        this.mode = Binder.get(environment)
+                .bind(FlomClientProperties.PREFIX + ".jpa-refresh", JpaRefresh.class)
+                .orElseGet(() -> JpaRefresh.SAFE);
+    }
+
+    /** Returns the open entity managers that are bound to the current thread. */
+    static List<EntityManager> ofThread() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .filter(EntityManagerHolder.class::isInstance)
+                .flatMap(holder -> managerOf((EntityManagerHolder) holder))
+                .filter(EntityManager::isOpen)
+                .toList();
+    }
+
+    /** The holder of a stateless session has no entity manager, and Spring 7.0 has no public test for that. */
+    private static Stream<EntityManager> managerOf(EntityManagerHolder holder) {
+        try {
+            return Stream.of(holder.getEntityManager());
+        } catch (IllegalStateException none) {
+            return Stream.empty();
+        }
+    }
+
+    static boolean isHibernate(EntityManager manager) {
+        return HAS_HIBERNATE && SessionWatch.supports(manager);
+    }
 
     void refresh(Method method, @Nullable Object[] arguments) {
-        for (Object resource :
-                List.copyOf(TransactionSynchronizationManager.getResourceMap().values())) {
-            String obstacle = resource instanceof EntityManagerHolder holder
-                    ? refresh(holder.getEntityManager(), arguments)
-                    : null;
-            if (obstacle != null && warned.add(method)) {
-                LOG.warn(
-                        "@Locked on {} may see stale entities and overwrite the previous holder's changes, because {}. Read entities only inside the lock, or give the method its own transaction with REQUIRES_NEW and set spring.jpa.open-in-view=false",
-                        method,
-                        obstacle);
+        if (mode == JpaRefresh.OFF) {
+            return;
+        }
+        Consumer<String> obstacles = obstacle -> warn(method, obstacle);
+        for (EntityManager manager : ofThread()) {
+            try {
+                if (isHibernate(manager)) {
+                    new StaleEntities(manager, mode, obstacles).refresh(arguments);
+                } else {
+                    obstacles.accept("only Hibernate's entities can be refreshed");
+                }
+            } catch (LinkageError e) {
+                obstacles.accept("this version of Hibernate is not supported (" + e + ")");
             }
         }
     }
 
-    private @Nullable String refresh(EntityManager manager, @Nullable Object[] arguments) {
-        try {
-            return hasHibernate
-                    ? StaleEntities.refresh(manager, arguments)
-                    : "only Hibernate's entities can be refreshed";
-        } catch (LinkageError e) {
-            return "this version of Hibernate is not supported (" + e + ")";
+    private void warn(Method method, String obstacle) {
+        if (warned.add(new Warning(method, obstacle))) {
+            LOG.warn(
+                    "@Locked on {} may see stale entities and overwrite the previous holder's changes, because {}. Read entities only inside the lock, or give the method its own transaction with REQUIRES_NEW and set spring.jpa.open-in-view=false",
+                    method,
+                    obstacle);
         }
     }
 }

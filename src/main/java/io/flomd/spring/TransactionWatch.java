@@ -4,9 +4,8 @@ import io.flomd.spring.ThreadLocks.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -64,25 +63,16 @@ final class TransactionWatch implements TransactionSynchronization {
     }
 
     /**
-     * Checks the locks before the current transaction commits. JPA would send its statements after the check, so they
-     * are flushed first.
-     *
-     * @throws io.flomd.client.LockLostException if one is lost
+     * Returns the check that the current transaction must pass to commit, or nothing if it depends on no lock. The
+     * check throws a {@link io.flomd.client.LockLostException} if a lock is lost.
      */
-    static void flushAndCheck(TransactionExecution execution) {
+    static Optional<Runnable> commitCheck() {
         boolean isInCall = ThreadLocks.innermostCall() != null;
         TransactionWatch current = current(isInCall);
         if (!isInCall && (current == null || !current.transaction.usesLocks())) {
-            return;
+            return Optional.empty();
         }
-        if (!execution.isReadOnly() && execution instanceof TransactionStatus status) {
-            status.flush();
-        }
-        if (current == null) {
-            ThreadLocks.requireHeldByCalls();
-        } else {
-            current.transaction.requireHeld();
-        }
+        return Optional.of(current == null ? ThreadLocks::requireHeldByCalls : current.transaction::requireHeld);
     }
 
     private static Collection<Object> boundResources() {

@@ -6,6 +6,7 @@ import io.flomd.network.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,11 @@ final class JavaProgram {
 
     /** Runs the program, asserts that it exits with status 0, and returns its output. */
     static String runBy(Path javaHome, String... arguments) throws IOException, InterruptedException {
+        return run(javaHome, Duration.ofMinutes(1), arguments);
+    }
+
+    /** Like {@link #runBy}, for a program that may take longer than a minute. */
+    static String run(Path javaHome, Duration limit, String... arguments) throws IOException, InterruptedException {
         Path out = Files.createTempFile("out", "");
         List<String> command =
                 new ArrayList<>(List.of(javaHome.resolve("bin/java").toString()));
@@ -31,7 +37,7 @@ final class JavaProgram {
                 .redirectOutput(out.toFile())
                 .start();
         try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).as(Files.readString(out)).isZero();
             return Files.readString(out);
         } finally {

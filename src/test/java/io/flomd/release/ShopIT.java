@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.network.Jvm;
 import io.flomd.server.TestServer;
+import io.flomd.spring.jpa.JpaChecks;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockView;
 import io.flomd.table.model.TableLimit;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -38,8 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs two instances of a shop with Spring Data JPA, and checks what PostgreSQL has stored. To test the starter of
- * another build, set {@code -Dshop.jars} to the folder with its jars.
+ * Runs two instances of a shop with Spring Data JPA, and checks what PostgreSQL has stored. It also runs
+ * {@link JpaChecks} with the libraries of the shop. To test the starter of another build, set {@code -Dshop.jars} to
+ * the folder with its jars.
  */
 @Tag("system")
 @Tag("together")
@@ -47,6 +50,8 @@ class ShopIT {
     private static final Path SAMPLE = Path.of("src/test/sample-shop").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String CONFLICT = "was changed both by the caller and in the database";
+    private static final Pattern TEST_LIBRARIES =
+            Pattern.compile("/(test-classes|junit|assertj|opentest4j|awaitility|hamcrest|h2database)\\b");
 
     /** A case of the sample, with a part of its response, and the stock and the texts that are stored afterwards. */
     private record Case(String name, String response, String stored) {}
@@ -56,12 +61,12 @@ class ShopIT {
             new Case("associated", "sold", "499kept"),
             new Case("unchanged-row", "sold", "999keptkept"),
             new Case("same-attribute", CONFLICT, "500"),
-            new Case("cascaded", CONFLICT, "500"),
-            new Case("own-collection", CONFLICT, "500"),
+            new Case("cascaded", "sold", "499kept"),
+            new Case("own-collection", "sold", "499kept"),
             new Case("versioned", CONFLICT, "1000"),
             new Case("collection", "0 then 1", "1000new"),
             new Case("embedded", "width=9", "1000"),
-            new Case("deleted", "null", "1000"),
+            new Case("deleted", "was read by the caller and then deleted", "1000"),
             new Case("large", "sold", "499"),
             new Case("lost-in-flush", "LockLostException", "500"));
 
@@ -90,25 +95,54 @@ class ShopIT {
         String classPath = build(springBoot);
         try (Postgres database = new Postgres(FreePorts.one())) {
             start(classPath, database);
-            start(classPath, database);
+            start(classPath, database, "--flom.client.jpa-refresh=adopt");
             checkSales(database, "sell", 1, 0);
             checkSales(database, "sell-fenced", 2, 0.2);
             int id = 10;
             for (Case one : CASES) {
                 for (boolean inTransaction : List.of(false, true)) {
-                    check(database, one, id, inTransaction);
+                    check(database, 0, one, id, inTransaction);
                     id += 2;
                 }
+            }
+            check(database, 1, new Case("deleted", "null", "1000"), 100, false);
+            check(database, 1, new Case("deleted", "null", "1000"), 102, true);
+            for (String library : List.of("spring-retry", "template", "resilience4j", "resilience4j-caller")) {
+                checkPaysOnce(database, library, id++);
             }
             softly.assertThat(post(0, "distinct-tokens"))
                     .as("grants for three attempts")
                     .isEqualTo("3");
             softly.assertThat(
                             Files.readAllLines(log(0)).stream().filter(line -> line.contains("may see stale entities")))
-                    .as("warnings about a large context")
-                    .hasSize(1);
+                    .as("warnings about entities that were not compared")
+                    .isEmpty();
         }
         softly.assertAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4.1.3", "3.5.16"})
+    void lockedCallsLeaveJpaProgramsCorrect(String springBoot) throws Exception {
+        List<String> classPath = new ArrayList<>(List.of(libraries(springBoot)));
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(TEST_LIBRARIES.asPredicate())
+                .forEach(classPath::add);
+        String output = JavaProgram.run(
+                Path.of(System.getProperty("java.home")),
+                LIMIT.multipliedBy(2),
+                "-cp",
+                String.join(File.pathSeparator, classPath),
+                "-Dflom.client.server=127.0.0.1:" + server.address().getPort(),
+                "-Dseed=" + System.getProperty("seed", ""),
+                "-Dseeds=" + System.getProperty("seeds", ""),
+                JpaChecks.class.getName(),
+                "RefreshChecks",
+                "CommitChecks",
+                "MappingChecks",
+                "RandomChecks");
+        System.out.print(output);
+        assertThat(output).containsPattern("\\b(\\d+) of \\1 checks passed");
     }
 
     private void checkSales(Postgres database, String route, int id, double chanceOfLoss) throws Exception {
@@ -133,17 +167,13 @@ class ShopIT {
         softly.assertThat(losses.get() > 0).isEqualTo(chanceOfLoss > 0);
     }
 
-    private void check(Postgres database, Case one, int id, boolean inTransaction) throws Exception {
+    private void check(Postgres database, int shop, Case one, int id, boolean inTransaction) throws Exception {
         post(0, "create/" + id);
         post(0, "create/" + (id + 1));
         String path = "case/" + one.name + "/" + id + "/" + inTransaction;
-        CompletableFuture<String> response = CompletableFuture.supplyAsync(() -> post(0, path), customers);
+        CompletableFuture<String> response = CompletableFuture.supplyAsync(() -> post(shop, path), customers);
         if (one.name.equals("lost-in-flush")) {
-            await().atMost(LIMIT)
-                    .until(() -> response.isDone()
-                            || database.query("select token from item where id = " + id)
-                                    .equals("-1"));
-            revokeAll();
+            revokeWhenAsked(database, id, response);
         }
         softly.assertThat(response.join()).as(path).contains(one.response);
         softly.assertThat(database.query(
@@ -152,6 +182,26 @@ class ShopIT {
                                 + id))
                 .as(path)
                 .isEqualTo(one.stored);
+    }
+
+    private void checkPaysOnce(Postgres database, String library, int id) throws Exception {
+        post(0, "create/" + id);
+        CompletableFuture<String> response =
+                CompletableFuture.supplyAsync(() -> post(0, "pay/" + library + "/" + id), customers);
+        revokeWhenAsked(database, id, response);
+        softly.assertThat(response.join()).as(library).contains("LockLostAfterCommitException");
+        softly.assertThat(database.query("select stock from item where id = " + id))
+                .as(library)
+                .isEqualTo("999");
+    }
+
+    /** Revokes the lock when the request has set the item's token to -1. */
+    private void revokeWhenAsked(Postgres database, int id, CompletableFuture<String> response) {
+        await().atMost(LIMIT)
+                .until(() -> response.isDone()
+                        || database.query("select token from item where id = " + id)
+                                .equals("-1"));
+        revokeAll();
     }
 
     private int revokeAll() {
@@ -163,7 +213,7 @@ class ShopIT {
         return holders.size();
     }
 
-    private String build(String springBoot) throws Exception {
+    private String libraries(String springBoot) throws Exception {
         Files.writeString(
                 work.resolve("pom.xml"),
                 Files.readString(SAMPLE.resolve("pom.xml")).replace("4.1.3", springBoot));
@@ -173,13 +223,16 @@ class ShopIT {
                 "-Dmdep.outputFile=libraries",
                 "dependency:build-classpath");
         Path jars = Path.of(System.getProperty("shop.jars", "target")).toAbsolutePath();
-        String classes = work.resolve("classes").toString();
-        String classPath = String.join(
+        return String.join(
                 File.pathSeparator,
-                classes,
                 Files.readString(work.resolve("libraries")).strip(),
                 jars.resolve("flomd-client.jar").toString(),
                 jars.resolve("flomd-spring-boot-starter.jar").toString());
+    }
+
+    private String build(String springBoot) throws Exception {
+        String classes = work.resolve("classes").toString();
+        String classPath = classes + File.pathSeparator + libraries(springBoot);
         try (Stream<Path> sources = Files.list(SAMPLE.resolve("src/main/java/example"))) {
             String[] arguments = Stream.concat(
                             Stream.of("-parameters", "-proc:none", "-cp", classPath, "-d", classes),
@@ -191,7 +244,7 @@ class ShopIT {
         return classPath;
     }
 
-    private void start(String classPath, Postgres database) throws IOException {
+    private void start(String classPath, Postgres database, String... options) throws IOException {
         int port = FreePorts.one();
         Path log = log(shops.size());
         List<String> command = new ArrayList<>(
@@ -206,6 +259,7 @@ class ShopIT {
                 "--spring.datasource.url=" + database.url(),
                 "--spring.jpa.hibernate.ddl-auto=update",
                 "--flom.client.server=127.0.0.1:" + server.address().getPort()));
+        command.addAll(List.of(options));
         Process shop = new ProcessBuilder(command)
                 .directory(work.toFile())
                 .redirectErrorStream(true)

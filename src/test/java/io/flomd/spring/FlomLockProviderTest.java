@@ -23,8 +23,10 @@ import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockExtender;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
+import net.javacrumbs.shedlock.util.TrackingLockProviderWrapper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,8 +59,6 @@ class FlomLockProviderTest {
     void stop() {
         one.close();
         other.close();
-        // Closing a client interrupts the jobs that a test has left locked.
-        Thread.interrupted();
         place.close();
         server.close();
     }
@@ -273,7 +273,31 @@ class FlomLockProviderTest {
 
     @Test
     void interruptsJobThatLosesItsLockEarly() {
-        SimpleLock lock = lock(LONG, Duration.ZERO);
+        LockingTaskExecutor.Task task = () -> {
+            Instance.revokeAll(server);
+            new CountDownLatch(1).await();
+        };
+        assertThatExceptionOfType(InterruptedException.class)
+                .isThrownBy(() -> new DefaultLockingTaskExecutor(new TrackingLockProviderWrapper(provider))
+                        .executeWithLock(task, job(LONG)));
+    }
+
+    @Test
+    void doesNotInterruptLaterTaskOfAThreadThatCalledTheProvider() {
+        lock(LONG);
+        Runnable lockInsideJob =
+                () -> provider.lock(job("inner", LONG, Duration.ZERO)).orElseThrow();
+        new DefaultLockingTaskExecutor(provider).executeWithLock(lockInsideJob, job("outer", LONG, Duration.ZERO));
+        // Closing the client runs the loss listeners on this thread.
+        one.client.close();
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
+    void interruptsCallerOfTheProviderIfConfigured() {
+        SimpleLock lock = new FlomLockProvider(one.client, JobEnd.CONFIGURED, true)
+                .lock(job(LONG))
+                .orElseThrow();
         CompletableFuture<Void> revocation = CompletableFuture.runAsync(() -> Instance.revokeAll(server));
         assertThatExceptionOfType(InterruptedException.class).isThrownBy(new CountDownLatch(1)::await);
         revocation.join();

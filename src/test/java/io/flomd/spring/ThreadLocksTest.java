@@ -34,6 +34,8 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -150,6 +152,32 @@ class ThreadLocksTest {
 
         @Locked("/spring/shop/key")
         public void withKey(Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked(value = "/orders/#{#ids}", holdFor = "1h", waitFor = "1m", group = "shipping")
+        public void ship(List<Integer> ids, Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked(value = "/orders/#{#ids}", holdFor = "3s", onLost = Locked.OnLost.REPORT)
+        public void shipBriefly(List<Integer> ids, Work work) throws Exception {
+            work.run();
+        }
+
+        @Locked(value = "/orders/#{#ids}", keepFor = "1h", onBusy = Locked.OnBusy.SKIP)
+        public Optional<String> shipOnce(List<Integer> ids) {
+            return Optional.of("shipped");
+        }
+
+        @Retryable(delay = 1)
+        @Locked("/stock")
+        public void takeWithRetry(Work work) throws Exception {
+            work.run();
+        }
+
+        @Retryable(delay = 1)
+        public void retry(Work work) throws Exception {
             work.run();
         }
 
@@ -495,6 +523,78 @@ class ThreadLocksTest {
                     lose();
                 }))
                 .withNoCause());
+    }
+
+    @Test
+    void retriedCallerDoesNotRepeatACommitButANewCallRuns() {
+        run(shop -> {
+            assertThatExceptionOfType(LockLostAfterCommitException.class)
+                    .isThrownBy(() -> shop.retry(() -> shop.take(() -> {
+                        inTransaction(manager, this::write);
+                        lose();
+                    })));
+            assertThat(database.queryForList("select id from writes")).hasSize(1);
+            shop.retry(() -> shop.take(this::write));
+            assertThat(database.queryForList("select id from writes")).hasSize(2);
+        });
+    }
+
+    @Test
+    void doesNotRetryMethodThatTheLossInterruptsAfterACommit() {
+        run(shop -> assertThatExceptionOfType(InterruptedException.class)
+                .isThrownBy(() -> shop.takeWithRetry(() -> {
+                    inTransaction(manager, this::write);
+                    Instance.revokeAll(server);
+                    new CountDownLatch(1).await();
+                }))
+                .satisfies(e ->
+                        assertThat(e.getSuppressed()).hasAtLeastOneElementOfType(LockLostAfterCommitException.class)));
+        assertThat(database.queryForList("select id from writes")).hasSize(1);
+    }
+
+    @Test
+    void retriesMethodThatLosesItsLockBeforeAnyCommit() {
+        AtomicInteger runs = new AtomicInteger();
+        run(shop -> shop.takeWithRetry(() -> {
+            if (runs.incrementAndGet() == 1) {
+                Instance.revokeAll(server);
+                new CountDownLatch(1).await();
+            }
+        }));
+        assertThat(runs).hasValue(2);
+    }
+
+    private static List<Integer> ids(int count) {
+        return IntStream.range(0, count).boxed().toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {15, 16, LockedName.MAX_ELEMENTS})
+    void locksEveryElementOfAListWithHoldTimeAndGroup(int count) {
+        run(shop -> {
+            shop.ship(ids(count), () -> assertThat(ids(count)).noneMatch(id -> isFree("/orders/" + id)));
+            awaitFree("/orders");
+        });
+    }
+
+    @Test
+    void holdTimeEndsAllLocksOfALongListWhileMethodRuns() {
+        run(shop -> assertThatExceptionOfType(LockLostException.class)
+                .isThrownBy(() -> shop.shipBriefly(ids(20), () -> awaitFree("/orders")))
+                .withMessageContaining("hold time"));
+    }
+
+    @Test
+    void keepsAllLocksOfALongListOnlyIfMethodRuns() {
+        run(shop -> {
+            HeldLock blocker = client.acquire(LockRequest.of("/orders/9"));
+            assertThat(shop.shipOnce(ids(20))).isEmpty();
+            blocker.release();
+            awaitFree("/orders");
+            shop.withOrder(3, () -> assertThat(shop.shipOnce(ids(20))).isPresent());
+            client.close();
+            assertThat(ids(20)).noneMatch(id -> isFree("/orders/" + id));
+        });
     }
 
     @Test
