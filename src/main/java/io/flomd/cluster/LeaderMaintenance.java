@@ -34,6 +34,7 @@ final class LeaderMaintenance {
     private boolean isLate;
 
     private long checkedMicros;
+    private long lastCheck;
 
     LeaderMaintenance(ClusterSettings settings, ReplicatedLog log, CommandReplicator replicator) {
         this.settings = settings;
@@ -105,7 +106,9 @@ final class LeaderMaintenance {
             checkedMicros = nowMicros;
             // The check number must be unique across leaders and clock changes. Otherwise digests from different points
             // in the log could be compared, and healthy nodes would stop.
-            long check = (table.term() << ELAPSED_BITS) + elapsedMicros;
+            // The elapsed time alone is not unique, because it stands still while a sole voter pauses.
+            long check = Math.max(lastCheck + 1, (table.term() << ELAPSED_BITS) + elapsedMicros);
+            lastCheck = check;
             replicator.propose(out -> EntryOperations.writeCheck(out, check));
         }
     }

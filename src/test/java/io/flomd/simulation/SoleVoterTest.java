@@ -143,6 +143,11 @@ class SoleVoterTest {
         assertThat(victims[0]).isPositive();
     }
 
+    @Test
+    void distinguishesConsistencyChecksThatBeginDuringOnePause() {
+        assertThat(SeededCluster.WITH_CHANGING_VOTERS.apply(156)).isNull();
+    }
+
     private void start(int nodes) {
         cluster = new ScriptedCluster(new Random(1), nodes, LockLimits.INITIAL.with(TableLimit.LEASES, 1));
         server = cluster.nodes[0];
