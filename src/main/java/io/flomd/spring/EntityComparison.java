@@ -36,7 +36,7 @@ final class EntityComparison {
     private final PersistenceContext context;
     private final EntityValues values;
     private final Consumer<String> obstacles;
-    private final Map<Object, LoadedEntity> byInstance = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, LoadedEntity> byInstance = new IdentityHashMap<>();
 
     /**
      * Prepares a comparison.
