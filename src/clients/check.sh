@@ -6,6 +6,7 @@
 #   check.sh api [ARGS]    compares the public interfaces with those of the releases; --record COMMIT adds a release
 #   check.sh format        formats the sources
 #   check.sh test [ARGS]   runs the scenarios against target/flomd.jar; --help lists the arguments
+#   check.sh released [ARGS]  runs the tests of earlier releases against all libraries, also those for Java
 #
 # The scenarios use the interpreter in $PYTHON, by default python3.
 set -euo pipefail
@@ -70,5 +71,6 @@ case ${1-all} in
   api) install; api "${@:2}" ;;
   format) install; format ;;
   test) install; scenarios "${@:2}" ;;
-  *) echo "usage: $0 [lint | api [ARGS] | format | test [ARGS]]" >&2; exit 2 ;;
+  released) install; "${PYTHON:-python3}" "$clients/tests/released_tests.py" "${@:2}" ;;
+  *) echo "usage: $0 [lint | api [ARGS] | format | test [ARGS] | released [ARGS]]" >&2; exit 2 ;;
 esac

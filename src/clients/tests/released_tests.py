@@ -1,0 +1,210 @@
+"""Runs the library tests of earlier releases, taken from the Git history, against today's libraries.
+
+It needs root, the jars in target, and the tools that check.sh installs. Each failure must be listed in
+src/test/resources/api/corrected.txt, and each failure that is listed there must occur.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import re
+import shutil
+import subprocess
+import sys
+import time
+import zipfile
+from collections.abc import Callable
+from pathlib import Path
+from typing import NamedTuple
+from xml.etree import ElementTree
+
+from service import CLIENTS, PROJECT
+
+RELEASES = ("14b7b1b", "72a7151")
+TARGET = PROJECT / "target"
+EXCEPTIONS = PROJECT / "src/test/resources/api/corrected.txt"
+STEP_TIMEOUT = 3600
+
+
+class Failure(NamedTuple):
+    test: str
+    message: str
+
+    def covers(self, other: Failure) -> bool:
+        return self.test == other.test and self.message in other.message
+
+
+class Outcome(NamedTuple):
+    tests: int
+    failures: list[Failure]
+
+
+class Release:
+    """The sources of a release, in which today's libraries replace its own."""
+
+    def __init__(self, commit: str) -> None:
+        self.folder = TARGET / "released-tests" / commit
+        self._target = self.folder / "target"
+        self._classes = self._target / "released-classes"
+        if not self._classes.exists():
+            self._compile(commit)
+        self._adopt_version()
+        self._replace_libraries()
+
+    def _compile(self, commit: str) -> None:
+        """Compile the tests against their own release, as a user's program was. Later runs reuse the result."""
+        shutil.rmtree(self.folder, ignore_errors=True)
+        self.folder.mkdir(parents=True)
+        sources = subprocess.check_output(("git", "-c", f"safe.directory={PROJECT}", "archive", commit), cwd=PROJECT)
+        subprocess.run(("tar", "x"), input=sources, cwd=self.folder, check=True)
+        self._maven("compile", "test-compile", "-Dcyclonedx.skip", "-Dmaven.gitcommitid.skip")
+        (self._target / "classes").rename(self._classes)
+
+    def _adopt_version(self) -> None:
+        old, new = (
+            re.findall(r"^  (<version>.*</version>)", (root / "pom.xml").read_text(), re.MULTILINE)[0]
+            for root in (self.folder, PROJECT)
+        )
+        for pom in (self.folder / "pom.xml", *self.folder.glob("src/test/sample-*/pom.xml")):
+            pom.write_text(re.sub(rf"(<artifactId>flomd[^<]*</artifactId>\s*){old}", rf"\1{new}", pom.read_text()))
+
+    def _replace_libraries(self) -> None:
+        for file in (*TARGET.glob("flom*.jar"), *TARGET.glob("*-pom.xml")):
+            shutil.copy(file, self._target)
+        (self._target / "clients").unlink(missing_ok=True)
+        (self._target / "clients").symlink_to(TARGET / "clients")
+        for language, manifest in (("python", "pyproject.toml"), ("node", "package.json")):
+            client = self.folder / "src/clients" / language
+            replace(CLIENTS / language / "src", client / "src")
+            shutil.copy(CLIENTS / language / manifest, client)
+        # The Java tests keep the server of their release, because their fixtures use its internal classes.
+        classes = self._target / "classes"
+        replace(self._classes, classes)
+        # Classes that no longer exist stay too, so that all tests load. BackwardCompatibilityTest finds public ones.
+        for library in ("flomd-client.jar", "flomd-spring-boot-starter.jar"):
+            with zipfile.ZipFile(TARGET / library) as jar:
+                jar.extractall(classes, [name for name in jar.namelist() if name.startswith("io/")])
+        replace(PROJECT / "src/libraries/starter", self.folder / "src/libraries/starter")
+        # This test compares source files with each other, and uses no library.
+        (self.folder / "src/test/java/io/flomd/spring/PropertyMetadataTest.java").unlink(missing_ok=True)
+
+    def unit_tests(self, package: str) -> Outcome:
+        """Run the tests of a package, except those that directly use the internal class after which they are named."""
+        tests = []
+        for test in sorted(self.folder.glob(f"src/test/java/io/flomd/{package}/*Test.java")):
+            subject = self.folder / f"src/main/java/io/flomd/{package}/{test.stem.removesuffix('Test')}.java"
+            is_internal = subject.exists() and "\npublic " not in subject.read_text()
+            if not (is_internal and re.search(rf"\b{subject.stem}(\(|\.[a-z])", test.read_text())):
+                tests.append(f"io.flomd.{package}.{test.stem}")
+        timeout = "-Djunit.jupiter.execution.timeout.default=5m"
+        return self._junit(package, "surefire", "surefire:test", timeout, f"-Dtest={','.join(tests)}")
+
+    def samples(self) -> Outcome:
+        goals = ("failsafe:integration-test", "failsafe:verify")
+        return self._junit("samples", "failsafe", *goals, "-Dit.test=SampleProjectsIT,ShopIT")
+
+    def scenarios(self) -> Outcome:
+        _, output = self._run("scenarios", sys.executable, "src/clients/tests/run.py")
+        summary = re.search(r"^clients: (\d+) passed, (\d+) failed$", output, re.MULTILINE)
+        _, *parts = re.split(r"^FAILED (\S+)\n", output, flags=re.MULTILINE)
+        failures = [Failure(*pair) for pair in zip(parts[::2], parts[1::2])]
+        if not summary or int(summary[2]) != len(failures):
+            sys.exit(f"The scenarios did not finish; see {self.folder}/scenarios.log.")
+        return Outcome(int(summary[1]) + len(failures), failures)
+
+    def _junit(self, step: str, plugin: str, *arguments: str) -> Outcome:
+        reports = self._target / f"{plugin}-reports"
+        shutil.rmtree(reports, ignore_errors=True)
+        self._maven(step, *arguments, "-Dflomd.test.excludedGroups=", "-Dmaven.test.failure.ignore")
+        cases = [case for file in reports.glob("TEST-*.xml") for case in ElementTree.parse(file).iter("testcase")]
+        failures = []
+        for case in cases:
+            test = case.attrib["classname"].rpartition(".")[2] + "#" + re.sub(r"\W.*", "", case.attrib["name"])
+            for problem in (*case.iter("failure"), *case.iter("error")):
+                # Each soft assertion counts by itself, so that an exception for one cannot hide the others.
+                whole, *soft = re.split(r"-- failure \d+ --", problem.text or "")
+                failures += [Failure(test, " ".join(text.split())) for text in soft or [whole]]
+        return Outcome(sum(case.find("skipped") is None for case in cases), failures)
+
+    def _maven(self, step: str, *arguments: str) -> None:
+        status, output = self._run(step, "mvn", "-B", "-ntp", *arguments)
+        # While Maven ignores failed tests, it may also ignore a JVM that has crashed.
+        if status != 0 or "SurefireBooterForkException" in output:
+            sys.exit(f"Maven has failed; see {self.folder}/{step}.log.")
+
+    def _run(self, step: str, *command: str) -> tuple[int, str]:
+        variables = {
+            **os.environ,
+            "FLOMD_SYSTEM_TESTS": "required",
+            "MAVEN_OPTS": "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+            "PYTHONDONTWRITEBYTECODE": "",
+            "PYTHONPYCACHEPREFIX": str(TARGET / "clients/pycache"),
+        }
+        log = self.folder / f"{step}.log"
+        with log.open("w") as out:
+            ended = subprocess.run(
+                command, cwd=self.folder, env=variables, stdout=out, stderr=out, timeout=STEP_TIMEOUT
+            )
+        return ended.returncode, log.read_text(errors="replace")
+
+
+PARTS: dict[str, Callable[[Release], Outcome]] = {
+    "client": lambda release: release.unit_tests("client"),
+    "starter": lambda release: release.unit_tests("spring"),
+    "samples": Release.samples,
+    "scenarios": Release.scenarios,
+}
+
+
+def replace(source: Path, target: Path) -> None:
+    shutil.rmtree(target, ignore_errors=True)
+    shutil.copytree(source, target)
+
+
+def read_exceptions() -> dict[tuple[str, str], list[Failure]]:
+    """Return the expected failures of each release and part."""
+    expected: dict[tuple[str, str], list[Failure]] = {(commit, part): [] for commit in RELEASES for part in PARTS}
+    has_reason = False
+    for line in EXCEPTIONS.read_text().splitlines():
+        if not line or line.startswith("#"):
+            has_reason = bool(line)
+            continue
+        entry = re.fullmatch(r"(\S+) (\S+) (\S+) (\S.*)", line)
+        if not has_reason or not entry or (entry[1], entry[2]) not in expected:
+            sys.exit(f"{EXCEPTIONS}: expected 'COMMIT PART TEST MESSAGE' below a comment with the reason, not {line!r}")
+        expected[entry[1], entry[2]].append(Failure(entry[3], entry[4]))
+    return expected
+
+
+def problems_of(outcome: Outcome, expected: list[Failure]) -> list[str]:
+    unlisted = [failure for failure in outcome.failures if not any(one.covers(failure) for one in expected)]
+    stale = [one for one in expected if not any(map(one.covers, outcome.failures))]
+    return [
+        *([] if outcome.tests else ["No test has run."]),
+        *(f"This failure is not listed: {test} {message[:1000]}" for test, message in unlisted),
+        *(f"This listed failure did not occur: {test} {message}" for test, message in stale),
+    ]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--releases", nargs="+", choices=RELEASES, default=RELEASES)
+    parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
+    arguments = parser.parse_args()
+    expected = read_exceptions()
+    has_failed = False
+    for commit in arguments.releases:
+        release = Release(commit)
+        for part in arguments.parts:
+            start = time.monotonic()
+            outcome = PARTS[part](release)
+            problems = problems_of(outcome, expected[commit, part])
+            has_failed |= bool(problems)
+            counts = f"{outcome.tests} tests, {len(outcome.failures)} failures, {len(problems)} problems"
+            print(f"{commit} {part}: {counts} in {time.monotonic() - start:.0f} s", *problems, sep="\n  ", flush=True)
+    return int(has_failed)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
