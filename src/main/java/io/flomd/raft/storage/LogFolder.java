@@ -117,7 +117,7 @@ public record LogFolder(Path path) {
 
     /** Whether a failed write has destroyed the stored term and vote. */
     public boolean hasLostVote() throws IOException {
-        return metadata().term().isEmpty();
+        return metadata().isTruncated();
     }
 
     /**

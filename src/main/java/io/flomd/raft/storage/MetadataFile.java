@@ -27,6 +27,13 @@ public record MetadataFile(Path path) {
                 : OptionalLong.empty();
     }
 
+    /** Whether the file is what a failed write leaves. Any other content has an unknown origin, and is not repaired. */
+    boolean isTruncated() throws IOException {
+        return term().isEmpty()
+                && PropertiesFile.values(Files.readAllBytes(path)).stringPropertyNames().stream()
+                        .allMatch(key -> TERM.startsWith(key) || VOTE.startsWith(key));
+    }
+
     /**
      * Replaces the file atomically.
      *
