@@ -119,7 +119,7 @@ final class LoadedEntity {
 
     /** Whether the attribute's present value differs from the loaded one. Collections are compared by identity. */
     private boolean isAssigned(EntityAttribute attribute) {
-        return attribute.isIn(loaded) && attribute.isIn(current)
+        return (attribute.isIn(loaded) && attribute.isIn(current))
                 ? !values.areSame(attribute.type(), attribute.get(loaded), attribute.get(current))
                 : attribute.isIn(loaded) != attribute.isIn(current);
     }

@@ -130,7 +130,7 @@ final class Mappings {
         public void fill(int number, Target target, EntityManager entities) {
             order = number;
             type = target.code;
-            state = Thread.State.values()[number];
+            state = number == 1 ? Thread.State.NEW : Thread.State.BLOCKED;
             text = target.code;
             document.pages = number;
             twice = 2 * number;

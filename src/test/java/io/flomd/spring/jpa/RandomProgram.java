@@ -109,7 +109,7 @@ final class RandomProgram {
     }
 
     private void step() {
-        long id = 1 + random.nextInt(2);
+        long id = 1L + random.nextInt(2);
         List<Operation> all = operations(id, random.nextInt(1000));
         Operation operation = all.get(random.nextInt(all.size()));
         trace.add(operation.name + " " + id);
