@@ -99,6 +99,9 @@ class StoredDataIT {
             nodes = started.sockets();
             if (was.containsKey("lease.1")) {
                 requireLease(started);
+                // From table level 5, which 72a7151 has stored, a keep time also runs while no node is running.
+                assertThat(KnownResources.isBusy(nodes.get(0), "/kept"))
+                        .isEqualTo(age.equals(SOON) || !name.startsWith("72a7151"));
             }
             resources = new KnownResources(Long.parseLong(was("token")));
             requireElement("nosuch", null);
@@ -130,7 +133,7 @@ class StoredDataIT {
                 assertThat(content).containsPattern("\"/downgraded\"[^}]*\"mode\":\"PR\"");
             }
         }
-        assertThat(List.of("/leased", "/kept")).allMatch(name -> KnownResources.isBusy(nodes.get(0), name));
+        assertThat(KnownResources.isBusy(nodes.get(0), "/leased")).isTrue();
     }
 
     private void requireUnused(boolean areThere) throws InterruptedException {
