@@ -27,16 +27,19 @@ import org.springframework.dao.OptimisticLockingFailureException;
  * operation may have a second half that runs later, so that references and computed values outlive a locked call.
  */
 final class RandomProgram {
+    /** Without this, H2 accepts a reference to a cart that an open transaction has deleted. */
+    private static final String LOCK_CARTS = "select id from cart for update; ";
+
     private static final List<String> OTHER_WRITES = List.of(
             "update account set balance = balance - 1, version = version + 1 where id = ?",
             "update account set version = version + 1 where id = ?",
             "update line set quantity = quantity + 1, version = version + 1 where id = ?",
-            "update line set cart_id = 2, version = version + 1 where id = ?",
+            LOCK_CARTS + "update line set cart_id = 2, version = version + 1 where id = ?",
             "update coupon set uses = uses + 1 where id = ?",
             "update cart set stamp = stamp + 1 where id = ?",
             "update cart set stamp = stamp + 1, city = 'other', preferences = 'other' where id = ?",
             "insert into cart_tags(cart_id, tags) values (?, 'other')",
-            "insert into line(id, version, quantity, cart_id) values (50, 0, 1, ?)",
+            LOCK_CARTS + "insert into line(id, version, quantity, cart_id) values (50, 0, 1, ?)",
             "delete from line where id = ?",
             "delete from coupon where id = ?");
 
