@@ -49,13 +49,18 @@ final class RequestRouter {
     }
 
     HeldLock acquire(LockRequest request, Call call) throws InterruptedException {
+        return acquire(request, call, false);
+    }
+
+    private HeldLock acquire(LockRequest request, Call call, boolean isForJob) throws InterruptedException {
         requireLeaseIfNeeded(request);
         requireNoDeadlockInThread(request);
-        if (SeveralLocks.isOversized(request)) {
+        boolean isOversized = SeveralLocks.isOversized(request);
+        if (isOversized && !isForJob) {
             return acquireOneByOne(request, call, null);
         }
         try {
-            return acquireOne(request, call);
+            return isOversized ? acquireSeveral(request, call) : acquireOne(request, call);
         } catch (LockNotAcquiredException e) {
             if (e.scope() != Refusals.Scope.UNSUPPORTED) {
                 throw e;
@@ -66,19 +71,7 @@ final class RequestRouter {
 
     /** Implements {@link JobLocks#acquire}. */
     HeldLock acquireForJob(LockRequest request, Call call) throws InterruptedException {
-        if (!SeveralLocks.isOversized(request)) {
-            return acquire(request, call);
-        }
-        requireLeaseIfNeeded(request);
-        requireNoDeadlockInThread(request);
-        try {
-            return acquireSeveral(request, call);
-        } catch (LockNotAcquiredException e) {
-            if (e.scope() != Refusals.Scope.UNSUPPORTED) {
-                throw e;
-            }
-            return acquireOneByOne(request, call, e);
-        }
+        return acquire(request, call, true);
     }
 
     private void requireNoDeadlockInThread(LockRequest request) {
