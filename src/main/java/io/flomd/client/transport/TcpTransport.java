@@ -159,12 +159,11 @@ public record TcpTransport(
     }
 
     @Override
-    public void abort() {
+    public void resetOnClose() {
         try {
             socket.setSoLinger(true, 0);
         } catch (IOException alreadyClosed) {
             // There is nothing left to reset.
         }
-        close();
     }
 }

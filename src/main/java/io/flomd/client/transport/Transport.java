@@ -19,8 +19,12 @@ public interface Transport {
     /** Closes both directions; a reading thread gets the end of the stream or an exception. */
     void close();
 
+    /** Makes a later close, also by the end of the process, send a reset, where the transport has one. */
+    default void resetOnClose() {}
+
     /** Closes the connection with a reset, where the transport has one. */
     default void abort() {
+        resetOnClose();
         close();
     }
 
