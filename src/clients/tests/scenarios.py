@@ -153,6 +153,32 @@ def a_loss_that_no_renewal_has_seen_is_raised_at_the_end_of_the_block(stage: Sta
 # Faults
 
 
+@scenario(*DRIVERS)
+def a_new_request_waits_for_a_server_as_long_as_for_its_lock(stage: Stage) -> None:
+    stage.proxy.always = drop_request
+    patient, limited = stage.driver(), stage.driver()
+    began = time.time()
+    patient.request(stage.name)
+    limited.request(stage.name, waitMs=14_000)
+    assert limited.expect("error", type="UnavailableError")["time"] >= began + 14
+    eventually("a warning", lambda: "still waiting" in "".join(patient.output))
+    stage.proxy.always = None
+    patient.expect("held")
+    assert "".join(patient.output).count("still waiting") == 1
+
+
+@scenario()
+def a_new_request_waits_for_a_server_for_at_most_six_minutes(stage: Stage) -> None:
+    stage.proxy.always = drop_request
+    driver = stage.driver()
+    driver.request(stage.name)
+    eventually("a second attempt", lambda: stage.proxy.count("open") >= 2)
+    driver.process.send_signal(signal.SIGHUP)
+    eventually("a warning", lambda: "still waiting" in stage.output())
+    driver.process.send_signal(signal.SIGHUP)
+    driver.expect("error", type="UnavailableError")
+
+
 @scenario()
 def a_waiter_keeps_its_position_through_an_outage_that_exceeds_the_timeout(stage: Stage) -> None:
     rival = stage.rival()

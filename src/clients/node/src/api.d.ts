@@ -7,7 +7,10 @@ export interface ClientOptions {
   caFile?: string;
   /** The time after which the server frees the locks of a client that has fallen silent. Defaults to 30 seconds. */
   ttlMs?: number;
-  /** The time for which a request is repeated if no server answers. Defaults to 10 seconds. */
+  /**
+   * The time for which a request is repeated if no server answers. By default that is 10 seconds, and a request that
+   * may wait for its lock also waits for a server, for at most 6 minutes.
+   */
   timeoutMs?: number;
   /** How others see this client. Defaults to `user@host program[pid]`. */
   name?: string;

@@ -18,6 +18,8 @@ const { Transport } = require('./transport.js');
  */
 
 const DEFAULT_URL = 'http://127.0.0.1:8080';
+// How long a new request that may wait searches for a server. This outlasts the grace time of a restart.
+const DEFAULT_SEARCH_MS = 360_000;
 // The longest time that one server may take to answer, before the next one is tried.
 const MAX_RESPONSE_MS = 5000;
 
@@ -58,7 +60,13 @@ class Client {
       caFile ? readFileSync(caFile) : undefined,
       Math.min(ttlMs / 6, timeoutMs, MAX_RESPONSE_MS),
     );
-    this.#service = new Service(transport, { ttlMs, timeoutMs, name: name ?? describeProcess(), crashDetection });
+    this.#service = new Service(transport, {
+      ttlMs,
+      timeoutMs,
+      searchMs: options.timeoutMs === undefined ? DEFAULT_SEARCH_MS : 0,
+      name: name ?? describeProcess(),
+      crashDetection,
+    });
   }
 
   /**

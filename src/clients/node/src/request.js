@@ -27,11 +27,13 @@ const MIN_PAUSE_MS = 20;
 /** Sends a request, and repeats it whenever it is woken. Only a response grants the lock, never an event. */
 class Request extends Claim {
   #waitEnd;
+  #searchEnd;
   /** @type {Deadline | undefined} */
   #outage;
   /** @type {Lease | undefined} */
   #lease;
   #failures = 0;
+  #hasWarned = false;
   #hasReachedServer = false;
 
   /**
@@ -43,6 +45,7 @@ class Request extends Claim {
     this.service = service;
     this.terms = terms;
     this.#waitEnd = new Deadline(terms.waitMs);
+    this.#searchEnd = new Deadline(service.searchMs);
   }
 
   /**
@@ -101,6 +104,7 @@ class Request extends Claim {
     const answer = await lease.send('PUT', `/locks/${this.number}`, this.#parameters(lease), { signal, since });
     this.#hasReachedServer = true;
     this.#outage = undefined;
+    this.#hasWarned = false;
     if (answer.state === 'waiting') return Math.max(Math.min(this.#waitEnd.remainingMs, MAX_WAIT_MS), MIN_PAUSE_MS);
     if (answer.state !== 'held') throw new RefusedError(`unexpected response: ${quote(answer)}`);
     // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
@@ -159,7 +163,7 @@ class Request extends Claim {
   }
 
   /**
-   * Gives up after failures for the whole timeout, unless the request has reached a server and may still wait.
+   * Gives up after failures for the whole timeout, unless the request may still wait.
    *
    * @param {LockLostError | UnavailableError} failure
    * @param {number} since
@@ -167,9 +171,10 @@ class Request extends Claim {
   #endure(failure, since) {
     this.#outage ??= new Deadline(this.service.timeoutMs - (performance.now() - since));
     if (this.#outage.passed) {
-      if (this.#waitEnd.passed || !this.#hasReachedServer) throw new UnavailableError(failure.message, failure);
-      process.emitWarning(`still waiting for ${this.label}: ${failure.message}`, 'FlomdWarning');
-      this.#outage = undefined;
+      if (this.#waitEnd.passed || (!this.#hasReachedServer && this.#searchEnd.passed))
+        throw new UnavailableError(failure.message, failure);
+      if (!this.#hasWarned) process.emitWarning(`still waiting for ${this.label}: ${failure.message}`, 'FlomdWarning');
+      this.#hasWarned = true;
     }
     return backoffMs(this.#failures++);
   }

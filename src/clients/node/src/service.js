@@ -22,12 +22,13 @@ class Service {
 
   /**
    * @param {Transport} transport
-   * @param {{ ttlMs: number, timeoutMs: number, name: string, crashDetection: boolean }} options
+   * @param {{ ttlMs: number, timeoutMs: number, searchMs: number, name: string, crashDetection: boolean }} options
    */
-  constructor(transport, { ttlMs, timeoutMs, name, crashDetection }) {
+  constructor(transport, { ttlMs, timeoutMs, searchMs, name, crashDetection }) {
     this.transport = transport;
     this.ttlMs = ttlMs;
     this.timeoutMs = timeoutMs;
+    this.searchMs = searchMs;
     this.#name = name;
     this.#attaches = crashDetection;
   }

@@ -35,6 +35,12 @@ async function work(lock) {
   }
 }
 
+// Each SIGHUP advances the clock by three minutes.
+process.on('SIGHUP', () => {
+  const before = Date.now;
+  Date.now = () => before() + 180_000;
+});
+
 let request = await nextCommand();
 for (; request.command === 'lock'; request = await nextCommand()) {
   const controller = new AbortController();

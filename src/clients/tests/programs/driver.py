@@ -110,6 +110,8 @@ async def run_async_block(lock: flomd.Lock) -> None:
 wall_clock = time.time
 # A shell starts background jobs with SIGINT ignored.
 signal.signal(signal.SIGINT, signal.default_int_handler)
+# Each SIGHUP advances the clock by three minutes.
+signal.signal(signal.SIGHUP, lambda *_: set_clock(time.time() - wall_clock() + 180))
 logging.basicConfig(level=logging.DEBUG)
 client = flomd.Client(**pythonic(json.loads(sys.argv[2])))
 while (request := json.loads(input()))["command"] == "lock":

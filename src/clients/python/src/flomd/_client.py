@@ -15,6 +15,9 @@ if TYPE_CHECKING:
     from typing_extensions import Unpack
 
 DEFAULT_URL = "http://127.0.0.1:8080"
+DEFAULT_TIMEOUT = 10.0
+# How long a new request that may wait searches for a server. This outlasts the grace time of a restart.
+DEFAULT_SEARCH_TIME = 360.0
 # The longest time that one server may take to answer, before the next one is tried.
 MAX_RESPONSE_TIME = 5.0
 
@@ -27,7 +30,8 @@ class Client:
         token: The bearer token, or a function that returns the current one. Defaults to ``$FLOM_TOKEN``.
         ca_file: A PEM file with the certificate authorities to trust. Defaults to ``$FLOM_CA_FILE``.
         ttl: Seconds after which the server frees the locks of a client that has fallen silent.
-        timeout: Seconds for which a request is repeated if no server answers.
+        timeout: Seconds for which a request is repeated if no server answers. By default that is 10 seconds, and a
+            request that may wait for its lock also waits for a server, for at most 6 minutes.
         name: How others see this client. Defaults to ``user@host program[pid]``.
         crash_detection: Whether the server frees the locks a second after this process has ended, instead of when the
             lease expires. Turn it on only if no child process or database statement can outlive the process, and no
@@ -41,10 +45,12 @@ class Client:
         token: str | Callable[[], str] | None = None,
         ca_file: str | os.PathLike[str] | None = None,
         ttl: float = 30,
-        timeout: float = 10,
+        timeout: float | None = None,
         name: str | None = None,
         crash_detection: bool = False,
     ) -> None:
+        search_time = DEFAULT_SEARCH_TIME if timeout is None else 0
+        timeout = DEFAULT_TIMEOUT if timeout is None else timeout
         if not (0 < ttl < math.inf and timeout > 0):
             raise ValueError(f"ttl and timeout must be positive numbers of seconds, not {ttl!r} and {timeout!r}")
         if url is None:
@@ -58,7 +64,7 @@ class Client:
             pid = os.getpid()
             if pid not in services:
                 transport = Transport(servers, bearer, min(ttl / 6, timeout, MAX_RESPONSE_TIME))
-                services.setdefault(pid, Service(transport, ttl, timeout, name, crash_detection))
+                services.setdefault(pid, Service(transport, ttl, timeout, search_time, name, crash_detection))
             return services[pid]
 
         self._service = service

@@ -46,7 +46,9 @@ class Request(Claim):
         self.answer: Json = {}
         self._owner = owner
         self._wait_end = NEVER if terms.wait == math.inf else Deadline(terms.wait)
+        self._search_end = Deadline(service.search_time)
         self._outage: Deadline | None = None
+        self._has_warned = False
         self._backoff = pauses()
         self._has_reached_server = False
         self._is_withdrawn = False
@@ -150,7 +152,7 @@ class Request(Claim):
         parameters = {**terms.resource, **terms.options, **lease.wait_parameters(wait, self._owner), "poll": "0ms"}
         answer = lease.send("PUT", f"/locks/{self.number}", parameters, since)
         self._has_reached_server = True
-        self._outage = None
+        self._outage, self._has_warned = None, False
         if answer.get("state") == "held":
             self.answer = answer
             return None if lease.grant(self, notices) else 0
@@ -169,14 +171,15 @@ class Request(Claim):
         return True
 
     def _endure(self, failure: FlomdError, since: float) -> float:
-        """Give up after failures for the whole timeout, unless the request has reached a server and may still wait."""
+        """Give up after failures for the whole timeout, unless the request may still wait."""
         self._outage = self._outage or Deadline(self.service.timeout - (time.monotonic() - since))
         if self._outage.passed():
-            if self._wait_end.passed() or not self._has_reached_server:
+            if self._wait_end.passed() or (not self._has_reached_server and self._search_end.passed()):
                 self.abandon()
                 raise UnavailableError(str(failure), failure._problem) from None
-            log.warning("still waiting for %s: %s", self.label, failure)
-            self._outage = None
+            if not self._has_warned:
+                self._has_warned = True
+                log.warning("still waiting for %s: %s", self.label, failure)
         return next(self._backoff)
 
 

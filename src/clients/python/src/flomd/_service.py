@@ -22,10 +22,13 @@ class Service:
         later_lanes: Send all other requests of tasks, so that holders do not queue behind new waiters.
     """
 
-    def __init__(self, transport: Transport, ttl: float, timeout: float, name: str | None, attaches: bool) -> None:
+    def __init__(
+        self, transport: Transport, ttl: float, timeout: float, search_time: float, name: str | None, attaches: bool
+    ) -> None:
         self.transport = transport
         self.ttl = ttl
         self.timeout = timeout
+        self.search_time = search_time
         self.entry_lanes = (Lane(), Lane())
         self.later_lanes = (Lane(), Lane(), Lane())
         self._name = name
