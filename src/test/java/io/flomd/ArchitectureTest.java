@@ -44,6 +44,9 @@ class ArchitectureTest {
             Map.entry(
                     "the client does not wait inside a monitor",
                     List.of("Waits.await()", "Waits.tell()", "Waits.lockInside()", "Waits.lockDeepInside()")),
+            Map.entry(
+                    "the state machines of the client are pure",
+                    List.of("Failover.thread", "Failover.socket", "Failover.clock")),
             Map.entry("subpackages are free of cycles", List.of("cli -> ", "cli.options -> ")),
             Map.entry("packages are free of cycles", List.of("table -> ", "wire -> ")),
             Map.entry("table uses nothing but the plain JDK", List.of("LockTable.file", "LockTable.atomic")),

@@ -11,10 +11,8 @@ import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
-import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 
 /**
  * A lock that outlives the flom process: {@code --take} acquires it, {@code --extend} changes its expiry, and
@@ -50,7 +48,7 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
         }
         String key = key("--extend", value.substring(0, equals));
         OptionValues.warnIfBare("--extend", time, context.output());
-        return retry(() -> client.extend(key, Duration.ofMillis(millis)));
+        return change(key, Duration.ofMillis(millis));
     }
 
     /**
@@ -60,27 +58,14 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
      */
     int release(String line) throws CommandFailure, InterruptedException {
         String key = key("--release-key", line);
-        return retry(() -> client.release(key));
+        return change(key, Duration.ZERO);
     }
 
-    /**
-     * Applies a change to the lock, and retries during an outage for the same length of time as {@code --take} retries.
-     *
-     * @param change returns whether the lock was still held
-     */
-    private int retry(BooleanSupplier change) throws CommandFailure, InterruptedException {
+    /** Sets the remaining time of the lock. It waits for a server for as long as {@code --take} does. */
+    private int change(String key, Duration time) throws CommandFailure, InterruptedException {
         ServerSearch search = new ServerSearch(client, settings, context, null);
         try {
-            while (true) {
-                try {
-                    return status(change.getAsBoolean());
-                } catch (FlomException e) {
-                    if (!RetryPolicy.isOutage(e)) {
-                        throw e;
-                    }
-                    search.replace(e);
-                }
-            }
+            return status(search.remaining().changeLease(client, key, time));
         } catch (FlomException e) {
             throw new RequestFailures(settings).noServer(e);
         }

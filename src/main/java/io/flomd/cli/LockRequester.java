@@ -16,7 +16,6 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockNotAcquiredException.Reason;
 import io.flomd.client.LockRequest;
-import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import java.net.URI;
 import java.time.Duration;
@@ -45,16 +44,7 @@ final class LockRequester {
         connect();
         trace.step("lock");
         try {
-            while (true) {
-                try {
-                    return takesOver ? takeOver() : acquireOrConfirmBusy();
-                } catch (FlomException e) {
-                    if (!RetryPolicy.classify(e).isWorthWaiting()) {
-                        throw e;
-                    }
-                    search.replace(e);
-                }
-            }
+            return takesOver ? takeOver() : acquireOrConfirmBusy();
         } catch (LockNotAcquiredException e) {
             throw failures.notAcquired(e);
         } catch (FlomException e) {
@@ -78,28 +68,19 @@ final class LockRequester {
     private void connect() throws CommandFailure, InterruptedException {
         trace.step("connect");
         try {
-            try {
-                client.connect();
-            } catch (FlomException e) {
-                if (!RetryPolicy.classify(e).isWorthWaiting()) {
-                    throw e;
-                }
-                if (settings.leaseMillis != 0 && settings.resourceTimeoutMillis == 0 && RetryPolicy.wasTurnedAway(e)) {
-                    // Nodes refuse to open a lease during an election. With -o 0 there is no time to search, but the
-                    // request itself waits for the election, as it does without a lease.
-                    return;
-                }
-                if (settings.unicastAddress == null && settings.multicastAddress != null) {
-                    trace.onDiscoveryFailed();
-                }
-                if (settings.daemonLifespanMillis == 0) {
-                    trace.onNoDaemonStart();
-                }
-                search.replace(e);
-            }
+            search.connect(this::traceMissingServer);
         } catch (FlomException e) {
             trace.step("connect/excp=4/ret_cod=" + e.code().code() + "/errno=11");
             throw failures.notConnected(e);
+        }
+    }
+
+    private void traceMissingServer() {
+        if (settings.unicastAddress == null && settings.multicastAddress != null) {
+            trace.onDiscoveryFailed();
+        }
+        if (settings.daemonLifespanMillis == 0) {
+            trace.onNoDaemonStart();
         }
     }
 
@@ -117,8 +98,7 @@ final class LockRequester {
         if (settings.leaseMillis > 0) {
             request = LeaseOptions.withTimes(request, settings);
         }
-        int timeout = search.leftMillis();
-        return timeout < 0 ? request.waitingForever() : request.waitingAtMost(Duration.ofMillis(timeout));
+        return search.withTimeLeft(request);
     }
 
     /** Adds the options that apply to all locks. */
@@ -163,7 +143,7 @@ final class LockRequester {
      */
     private HeldLock acquireOrConfirmBusy() throws CommandFailure, InterruptedException {
         try {
-            return client.acquire(request());
+            return search.acquire(request());
         } catch (LockNotAcquiredException e) {
             boolean isSilent = settings.line.has(Options.QUIET) || settings.statuses.containsKey(ExitCase.BUSY);
             if (!isSilent || !e.isConflict() || e.reason() != Reason.TIMEOUT) {

@@ -5,11 +5,11 @@ import io.flomd.cli.options.Options;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitCase;
 import io.flomd.cli.terminal.ExitStatus;
+import io.flomd.client.FailureKind;
 import io.flomd.client.FlomException;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockNotAcquiredException.Reason;
 import io.flomd.client.ReplacedException;
-import io.flomd.client.RetryPolicy;
 import io.flomd.text.EscapedText;
 import io.flomd.wire.ReturnCode;
 
@@ -81,7 +81,7 @@ record RequestFailures(CommandSettings settings) {
     }
 
     private CommandFailure withCase(CommandFailure failure, FlomException e) {
-        return RetryPolicy.isOutage(e) ? failure.asNoServer(settings.status(ExitCase.NO_SERVER)) : failure;
+        return FailureKind.of(e).isOutage() ? failure.asNoServer(settings.status(ExitCase.NO_SERVER)) : failure;
     }
 
     private static CommandFailure lockFailure(ReturnCode code) {

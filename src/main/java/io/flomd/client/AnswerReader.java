@@ -63,8 +63,12 @@ final class AnswerReader {
             return new ConnectionEnd(
                     Kind.PROTOCOL_ERROR, codeOf(e.reason()), server + " sent an invalid message: " + e.getMessage());
         } catch (IOException e) {
+            // With TLS 1.3, a client learns only at its first read that its certificate was rejected.
+            boolean isRejected = transport.peer() != null && !connection.hasAnswered() && !TlsHandshake.isDisconnect(e);
             return new ConnectionEnd(
-                    Kind.CONNECTION_BROKEN, readFailure, "connection to " + server + " broke: " + e.getMessage());
+                    isRejected ? Kind.PROTOCOL_ERROR : Kind.CONNECTION_BROKEN,
+                    readFailure,
+                    "connection to " + server + " broke: " + e.getMessage());
         } catch (RuntimeException | Error e) {
             // Even an unexpected failure must be reported, so that the holders learn that their locks are lost.
             return new ConnectionEnd(

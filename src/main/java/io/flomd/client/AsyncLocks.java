@@ -23,28 +23,26 @@ final class AsyncLocks {
     private AsyncLocks() {}
 
     static CompletableFuture<HeldLock> of(
-            LeaseAcquisition acquisition, Function<Grant, HeldLock> hold, Fallback fallback) {
+            LeaseLockHandle acquisition, Function<Grant, HeldLock> hold, Fallback fallback) {
         LockFuture lock = new LockFuture();
-        lock.withdrawBy(acquisition::cancel);
-        acquisition
-                .decision()
-                .thenAcceptAsync(
-                        decision -> {
-                            Grant grant;
-                            try {
-                                grant = decision.get();
-                            } catch (RuntimeException | Error e) {
-                                if (e instanceof LockNotAcquiredException refusal
-                                        && refusal.scope() == Refusals.Scope.UNSUPPORTED) {
-                                    completeOnThread(lock, () -> fallback.acquire(refusal));
-                                } else {
-                                    lock.refuse(e);
-                                }
-                                return;
-                            }
-                            complete(lock, () -> hold.apply(grant));
-                        },
-                        AsyncThreads::run);
+        lock.withdrawBy(acquisition::drop);
+        acquisition.decision.thenAcceptAsync(
+                decision -> {
+                    Grant grant;
+                    try {
+                        grant = decision.get();
+                    } catch (RuntimeException | Error e) {
+                        if (e instanceof LockNotAcquiredException refusal
+                                && refusal.scope() == Refusals.Scope.UNSUPPORTED) {
+                            completeOnThread(lock, () -> fallback.acquire(refusal));
+                        } else {
+                            lock.refuse(e);
+                        }
+                        return;
+                    }
+                    complete(lock, () -> hold.apply(grant));
+                },
+                AsyncThreads::run);
         return lock;
     }
 

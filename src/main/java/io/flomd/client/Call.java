@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,14 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param interruptible whether an interrupt aborts the call
  * @param trace the W3C {@code traceparent} of the calling thread, or null
  * @param task the task name for deadlock detection if the call acquires several locks one at a time; otherwise null
+ * @param serverWait how long to wait for a server, or null if the settings decide
  */
 record Call(
         long startNanos,
         boolean interruptible,
         @Nullable String trace,
-        @Nullable String task) {
+        @Nullable String task,
+        @Nullable ServerWait serverWait) {
     static Call begin(ClientSettings settings, boolean interruptible) {
-        return new Call(System.nanoTime(), interruptible, traceOf(settings.traceparent()), null);
+        return new Call(System.nanoTime(), interruptible, traceOf(settings.traceparent()), null, null);
     }
 
     private static @Nullable String traceOf(@Nullable Supplier<@Nullable String> traceparent) {
@@ -29,7 +32,30 @@ record Call(
     }
 
     Call forSeveralLocks() {
-        return new Call(startNanos, interruptible, trace, ThreadTask.ofCall());
+        return new Call(startNanos, interruptible, trace, ThreadTask.ofCall(), serverWait);
+    }
+
+    Call waiting(ServerWait wait) {
+        return new Call(startNanos, interruptible, trace, task, wait);
+    }
+
+    Patience patience(ClientSettings settings, LockRequest request) {
+        Patience.Limits limits = serverWait == null ? Patience.Limits.of(request, settings) : serverWait.limits;
+        return new Patience(limits, request, settings, startNanos, System.nanoTime());
+    }
+
+    /**
+     * Returns the patience of a call that acquires no lock. By default, it tries each address once within the limit.
+     */
+    Patience patience(ClientSettings settings, Duration limit) {
+        Patience.Limits limits = serverWait == null ? Patience.Limits.ofOneRound(limit) : serverWait.limits;
+        return new Patience(limits, null, settings, startNanos, startNanos);
+    }
+
+    void onOutage(FlomException why) {
+        if (serverWait != null) {
+            serverWait.onOutage.accept(why);
+        }
     }
 
     /** Whether the call acquires several locks one at a time, through {@link SeveralLocks}. */

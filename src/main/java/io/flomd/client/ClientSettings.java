@@ -44,6 +44,7 @@ public record ClientSettings(
         Duration tryTimeout,
         boolean crashDetection,
         @Nullable ClientToken clientToken) {
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration HEARTBEAT = Duration.ofSeconds(20);
@@ -254,6 +255,11 @@ public record ClientSettings(
         return request.mayWait() || answerTimeout.compareTo(tryTimeout) < 0 ? answerTimeout : tryTimeout;
     }
 
+    /** Whether the application has asked for an early failure, by shortening the answer timeout. */
+    boolean hasShortAnswerTimeout() {
+        return answerTimeout.compareTo(ANSWER_TIMEOUT) < 0;
+    }
+
     private static void positive(String name, Duration time) {
         if (time.isNegative() || time.isZero()) {
             throw new IllegalArgumentException(name + " " + time + " is not positive");
@@ -277,7 +283,7 @@ public record ClientSettings(
         private DiscoverySettings discovery = DiscoverySettings.DEFAULT;
         private Keepalive keepalive = Keepalive.DEFAULT;
         private Duration connectTimeout = Duration.ofSeconds(10);
-        private Duration answerTimeout = Duration.ofSeconds(30);
+        private Duration answerTimeout = ANSWER_TIMEOUT;
         private Duration closeTimeout = Duration.ofSeconds(1);
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
         private boolean crashDetection;
@@ -334,7 +340,8 @@ public record ClientSettings(
 
         /**
          * Sets how long to wait for the first answer to a request, which grants, queues or refuses it. This does not
-         * limit the time in the queue. The default is 30 seconds.
+         * limit the time in the queue. The default is 30 seconds, after which a request that may wait tries again
+         * within the {@link #reconnectTimeout}. A shorter time limits all its attempts together.
          */
         public Builder answerTimeout(Duration limit) {
             answerTimeout = limit;
@@ -371,9 +378,9 @@ public record ClientSettings(
         }
 
         /**
-         * Sets how long a queued request keeps trying to reconnect after its server has failed, either to another
-         * server or to the same one. The request's own timeout still applies. With zero, the request fails as soon as
-         * its server fails. The default is 2 minutes.
+         * Sets how long a request that may wait for its lock waits for a server: at its start, and again after its
+         * server has failed. The request's own timeout still applies. With zero, the request fails as soon as no server
+         * is reachable. The default is 2 minutes.
          */
         public Builder reconnectTimeout(Duration limit) {
             reconnectTimeout = limit;

@@ -3,7 +3,6 @@ package io.flomd.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.transport.Abandonable;
 import io.flomd.client.transport.DaemonThread;
-import io.flomd.client.transport.Times;
 import io.flomd.client.transport.Transport;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectAttempt implements Abandonable {
     private final Set<String> avoided;
-    private final long remainingNanos;
+    final Failover.Attempt plan;
     private final Set<String> lastResort;
     /** Whether the attempt has moved on to the servers in {@link #lastResort}. Used only by the connecting thread. */
     private boolean usesLastResort;
@@ -38,26 +37,25 @@ final class ConnectAttempt implements Abandonable {
     private boolean abandoned;
 
     ConnectAttempt() {
-        this(Set.of(), Set.of(), Times.MAX_NANOS);
+        this(Failover.Attempt.ANY);
     }
 
-    private ConnectAttempt(Set<String> avoided, Set<String> lastResort, long remainingNanos) {
-        this.avoided = new HashSet<>(avoided);
-        this.lastResort = lastResort;
-        this.remainingNanos = remainingNanos;
+    ConnectAttempt(Failover.Attempt plan) {
+        this.plan = plan;
+        this.avoided = new HashSet<>(plan.skipped());
+        this.lastResort = plan.lastResort();
     }
 
-    /**
-     * Starts an attempt.
-     *
-     * @param avoided servers that must not be used, named as by {@link Transport#server}
-     * @param lastResort servers that are tried only if no other one is reachable
-     * @param remainingNanos the remaining time of the request, which is divided among the servers
-     */
-    static ConnectAttempt start(Connector connector, Set<String> avoided, Set<String> lastResort, long remainingNanos) {
-        ConnectAttempt connectAttempt = new ConnectAttempt(avoided, lastResort, remainingNanos);
-        DaemonThread.start("flom-connector", () -> connectAttempt.open(connector));
-        return connectAttempt;
+    /** Makes the attempt on a new thread. */
+    void start(Connector connector) {
+        DaemonThread.start("flom-connector", () -> open(connector));
+    }
+
+    /** Makes the attempt on the calling thread. Returns null if it was abandoned. */
+    @Nullable
+    Connection openHere(Connector connector) {
+        open(connector);
+        return take();
     }
 
     private void open(Connector connector) {
@@ -125,11 +123,6 @@ final class ConnectAttempt implements Abandonable {
 
     boolean avoids(String server) {
         return avoided.contains(server) || lastResort.contains(server) != usesLastResort;
-    }
-
-    /** Returns the time that the request had left when the attempt started, at most {@link Times#MAX_NANOS}. */
-    long remainingNanos() {
-        return remainingNanos;
     }
 
     /** Moves on to the servers that are tried only as a last resort. Returns false if there are none. */

@@ -46,7 +46,7 @@ final class ConnectionPool {
 
     private final int maxIdle;
     private final int maxLocks;
-    private final UnresponsiveServers unresponsive;
+    private final Failover failover;
     /** Connections without a pending request, least recently used first. They may hold locks. */
     @GuardedBy("this")
     private final ArrayDeque<Connection> ready = new ArrayDeque<>();
@@ -64,10 +64,10 @@ final class ConnectionPool {
      * Creates an empty pool.
      *
      * @param maxIdle the maximum number of connections without locks; 0 disables reuse and sharing
-     * @param unresponsive servers whose connections are not reused
+     * @param failover knows the silent servers, whose connections are not reused
      */
-    ConnectionPool(int maxIdle, int maxLocks, UnresponsiveServers unresponsive) {
-        this.unresponsive = unresponsive;
+    ConnectionPool(int maxIdle, int maxLocks, Failover failover) {
+        this.failover = failover;
         this.maxIdle = maxIdle;
         this.maxLocks = maxLocks;
     }
@@ -82,7 +82,7 @@ final class ConnectionPool {
             Connection connection = all.next();
             boolean mayServe = connection.end() == null && !full.contains(connection);
             if (mayServe
-                    && !unresponsive.contains(connection.server())
+                    && !failover.isSilent(connection.server())
                     && (isDedicated ? names(connection).isEmpty() : canShare(request, names(connection)))) {
                 all.remove();
                 names(connection).add(request.resource());

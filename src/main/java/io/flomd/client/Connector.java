@@ -1,7 +1,6 @@
 package io.flomd.client;
 
 import io.flomd.client.transport.TcpTransport;
-import io.flomd.client.transport.Times;
 import io.flomd.client.transport.Transport;
 import io.flomd.client.transport.UnixTransport;
 import io.flomd.wire.ReturnCode;
@@ -64,7 +63,8 @@ final class Connector {
                     return start(open(connectAttempt));
                 }
             } catch (FlomException e) {
-                noOther.addSuppressed(e);
+                e.addSuppressed(noOther);
+                throw e;
             }
             throw noOther;
         }
@@ -128,13 +128,12 @@ final class Connector {
                 return new Reached(reached.transport(), reached.addressCount() + i);
             } catch (FlomException e) {
                 failures.add(e.getMessage());
-                allRefused &=
-                        e.code() == ReturnCode.INVALID_OPTION || e.code() == ReturnCode.SSL_GET_VERIFY_RESULT_ERROR;
+                allRefused &= !FailureKind.of(e).isOutage();
                 last = e;
             }
         }
         if (last != null && allRefused) {
-            throw new FlomException(last.code(), String.join("; ", failures), last);
+            throw FailureKind.REFUSED.mark(new FlomException(last.code(), String.join("; ", failures), last));
         }
         throw new ServerUnavailableException(String.join("; ", failures), last);
     }
@@ -154,13 +153,12 @@ final class Connector {
         Exception last = null;
         int left = others + addresses.size();
         for (InetSocketAddress address : addresses) {
-            Duration limit = connectLimit(connectAttempt, left);
             left--;
             if (connectAttempt.avoids(TcpTransport.text(address))) {
                 continue;
             }
             try {
-                return new Reached(openAddress(host, address, limit, connectAttempt), others + addresses.size());
+                return new Reached(openAddress(host, address, left + 1, connectAttempt), others + addresses.size());
             } catch (IOException | FlomException e) {
                 // A server that refuses this client says more than an address without a server.
                 last = last instanceof FlomException ? last : e;
@@ -173,28 +171,16 @@ final class Connector {
         throw new ServerUnavailableException("no server at " + TcpTransport.text(host, port) + why, last);
     }
 
-    private Transport openAddress(String host, InetSocketAddress address, Duration limit, ConnectAttempt connectAttempt)
+    private Transport openAddress(String host, InetSocketAddress address, int left, ConnectAttempt connectAttempt)
             throws IOException {
         String place = TcpTransport.text(address);
         observer.onConnecting(place);
+        Duration limit = Duration.ofNanos(connectAttempt.plan.connectNanos(settings, left));
+        Duration handshake = Duration.ofNanos(connectAttempt.plan.handshakeNanos(settings, left));
         TcpTransport tcp = TcpTransport.connect(address, limit, settings.keepalive(), connectAttempt);
-        Transport transport = announced(tls == null ? tcp : tls.over(tcp, host, limit));
+        Transport transport = announced(tls == null ? tcp : tls.over(tcp, host, handshake));
         lastAddress = place;
         return transport;
-    }
-
-    /**
-     * Returns the connect timeout for one address. The available time is divided so that the remaining addresses can be
-     * tried too. The TLS handshake gets a separate timeout of the same length.
-     */
-    private Duration connectLimit(ConnectAttempt connectAttempt, int left) {
-        Duration limit = settings.connectTimeout();
-        if (left <= 1) {
-            return limit;
-        }
-        long share = Math.max(connectAttempt.remainingNanos() / left, Times.nanos(RequestFailover.FIRST_ANSWER_FLOOR));
-        long nanos = Math.min(share, Times.nanos(settings.nodeTimeout()));
-        return nanos < Times.nanos(limit) ? Duration.ofNanos(nanos) : limit;
     }
 
     /** Moves the address of the last connection to the front, because a host name may resolve to several servers. */

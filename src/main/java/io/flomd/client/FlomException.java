@@ -9,6 +9,9 @@ public class FlomException extends RuntimeException {
 
     private final ReturnCode code;
 
+    /** Null if the class and the code determine the kind. */
+    transient @Nullable FailureKind kind;
+
     public FlomException(ReturnCode code, String message) {
         this(code, message, null);
     }
@@ -27,6 +30,6 @@ public class FlomException extends RuntimeException {
      * Returns a copy to throw in another thread, so that each caller has its own stack trace and suppressed exceptions.
      */
     FlomException copy() {
-        return new FlomException(code, String.valueOf(getMessage()), getCause());
+        return FailureKind.of(this).mark(new FlomException(code, String.valueOf(getMessage()), getCause()));
     }
 }

@@ -24,7 +24,7 @@ final class HostResolver {
     static InetSocketAddress[] resolve(String host, int port, @Nullable NetworkInterface scope) {
         if (host.isBlank()) {
             // The JDK would resolve an empty name to the loopback address.
-            throw new FlomException(ReturnCode.GETADDRINFO_ERROR, "the host name is empty");
+            throw FailureKind.REFUSED.mark(new FlomException(ReturnCode.GETADDRINFO_ERROR, "the host name is empty"));
         }
         InetAddress[] found;
         try {
@@ -33,7 +33,8 @@ final class HostResolver {
             throw new FlomException(ReturnCode.GETADDRINFO_ERROR, "host '" + host + "' cannot be resolved", e);
         }
         if (port < 1 || port > MAX_PORT) {
-            throw new ServerUnavailableException("port " + port + " is not between 1 and " + MAX_PORT, null);
+            throw FailureKind.REFUSED.mark(
+                    new ServerUnavailableException("port " + port + " is not between 1 and " + MAX_PORT, null));
         }
         InetSocketAddress[] addresses = new InetSocketAddress[found.length];
         for (int i = 0; i < found.length; i++) {

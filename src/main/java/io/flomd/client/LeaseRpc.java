@@ -1,6 +1,5 @@
 package io.flomd.client;
 
-import io.flomd.client.transport.Times;
 import io.flomd.text.EscapedText;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
@@ -16,49 +15,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * The request-response calls that manage leases and look up holders. Each is sent as a lock request for an invalid
  * name, so it never acquires a lock.
+ *
+ * @param limit how long to wait for each answer
  */
-record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
+record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) {
     /** An invalid resource name. Every server refuses a request for it without side effects. */
     static final String NO_NAME = "are-you-there";
 
-    /** Returns the timeout for an answer. It is shorter if there are other servers to fail over to. */
-    Duration limit(Connection connection) {
-        return connection.addressCount() > 1 ? settings.nodeTimeout() : settings.answerTimeout();
-    }
-
-    /**
-     * Opens, renews or revokes a lease.
-     *
-     * @param ttlMillis the time to live of a new lease; 0 revokes the lease, and null renews it
-     * @throws FlomException if the server does not answer, or does not support leases
-     */
-    LeaseReplyAttributes ask(Connection connection, String secret, @Nullable Long ttlMillis, Duration limit) {
-        return ask(connection, LeaseRequestAttributes.ofLease(secret, ttlMillis), limit);
-    }
-
-    /** Opens or renews a lease, and attaches it to the connection if crash detection is on. */
-    LeaseReplyAttributes renew(
-            Connection connection, long attachment, String secret, @Nullable Long ttlMillis, Duration limit) {
-        String address = settings.crashDetection() ? connection.attach() : null;
+    /** Builds a message of a session. It attaches the lease to the connection if crash detection is on. */
+    static FlomMessage.LockRequest onWire(ClientSettings settings, Connection connection, LeaseLink.Message asked) {
+        String address = asked.attachment() > 0 && settings.crashDetection() ? connection.attach() : null;
         if (address != null) {
-            LeaseRequestAttributes attached =
-                    LeaseRequestAttributes.ofAttached(secret, ttlMillis, attachment + "@" + address);
+            FlomMessage.LockRequest attached = message(
+                    settings,
+                    LeaseRequestAttributes.ofAttached(
+                            asked.secret(), asked.ttlMillis(), asked.attachment() + "@" + address),
+                    settings.process());
             // The original server exits on a long message.
-            if (connection.isFlomd() || Acquisition.fits(message(settings, attached, settings.process()))) {
-                return ask(connection, attached, limit);
+            if (connection.isFlomd() || Acquisition.fits(attached)) {
+                return attached;
             }
         }
-        return ask(connection, secret, ttlMillis, limit);
+        return message(settings, asked.attributes(), settings.process());
     }
 
-    private LeaseReplyAttributes ask(Connection connection, LeaseRequestAttributes asked, Duration limit) {
-        LockAnswer answer = ask(connection, message(settings, asked, settings.process()), limit);
-        LeaseReplyAttributes attributes = answer.lease();
+    private LeaseReplyAttributes ask(LeaseRequestAttributes asked) {
+        LeaseReplyAttributes attributes =
+                ask(message(settings, asked, settings.process()), limit).lease();
         if (attributes == null) {
-            throw new FlomException(
-                    ReturnCode.PROTOCOL_LEVEL_MISMATCH,
-                    "server " + connection.server()
-                            + " does not support leases: it is an earlier release of flomd, or the original FLoM");
+            throw Refusals.noLeases(connection.server());
         }
         return attributes;
     }
@@ -69,16 +54,15 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
      * @return false if the lease has already expired
      * @throws FlomException if the server does not answer, or refuses the secret or the time
      */
-    boolean lengthen(Connection connection, String secret, long ttlMillis) {
-        LeaseReplyAttributes present =
-                ask(connection, LeaseRequestAttributes.ofDetached(secret, null), limit(connection));
+    boolean lengthen(String secret, long ttlMillis) {
+        LeaseReplyAttributes present = ask(LeaseRequestAttributes.ofDetached(secret, null));
         if (!isOpen(present)) {
             return false;
         } else if (LeaseReplyAttributes.NESTED.equals(present.reason())) {
             throw new FlomException(
                     ReturnCode.INVALID_OPTION, "the lock runs under another one, and " + LeaseReplyAttributes.NESTED);
         }
-        requireAccepted(ask(connection, secret, ttlMillis, limit(connection)));
+        requireAccepted(ask(LeaseRequestAttributes.ofLease(secret, ttlMillis)));
         return true;
     }
 
@@ -89,14 +73,12 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
      * @return false if the lease has already expired or lost a lock
      * @throws FlomException if the server does not answer, or refuses the secret or the time
      */
-    boolean changeDetached(Connection connection, String secret, long ttlMillis) {
-        LeaseReplyAttributes present =
-                ask(connection, LeaseRequestAttributes.ofDetached(secret, null), limit(connection));
+    boolean changeDetached(String secret, long ttlMillis) {
+        LeaseReplyAttributes present = ask(LeaseRequestAttributes.ofDetached(secret, null));
         if (!isOpen(present)) {
             return false;
         }
-        LeaseReplyAttributes changed =
-                ask(connection, LeaseRequestAttributes.ofDetached(secret, ttlMillis), limit(connection));
+        LeaseReplyAttributes changed = ask(LeaseRequestAttributes.ofDetached(secret, ttlMillis));
         requireAccepted(changed);
         if (ttlMillis > 0 && changed.leftMillis() > ttlMillis) {
             throw new FlomException(
@@ -147,10 +129,9 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
     }
 
     /** Returns the first holder that blocks the request; empty if there is none. */
-    Optional<String> holder(Connection connection, LockRequest request) {
-        Duration limit =
-                settings.tryTimeout().compareTo(limit(connection)) < 0 ? settings.tryTimeout() : limit(connection);
-        String holder = ask(connection, QueuePoller.holderQuery(request), limit).holder();
+    Optional<String> holder(LockRequest request) {
+        Duration shorter = settings.tryTimeout().compareTo(limit) < 0 ? settings.tryTimeout() : limit;
+        String holder = ask(QueuePoller.holderQuery(request), shorter).holder();
         if (holder == null) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
@@ -160,7 +141,7 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
         return holder.isEmpty() ? Optional.empty() : Optional.of(EscapedText.plain(holder));
     }
 
-    private LockAnswer ask(Connection connection, FlomMessage.LockRequest message, Duration limit) {
+    private LockAnswer ask(FlomMessage.LockRequest message, Duration limit) {
         ConnectionRequest pending = connection.ask(message);
         try {
             pending.awaitAnswer(limit);
@@ -170,16 +151,13 @@ record LeaseRpc(ClientSettings settings, UnresponsiveServers unresponsive) {
         }
         LockAnswer answer = pending.answer();
         if (answer == null) {
-            unresponsive.onNoAnswer(connection);
-            throw new FlomException(
-                    ReturnCode.NETWORK_TIMEOUT,
-                    "server " + connection.server() + " did not answer within " + Times.millis(limit) + " ms");
+            throw Refusals.silence(connection.server());
         }
         ClientTls.checkPeerId(settings, connection, answer.peerId());
         return answer;
     }
 
-    private static FlomMessage.LockRequest message(
+    static FlomMessage.LockRequest message(
             ClientSettings settings, LeaseRequestAttributes attributes, @Nullable String process) {
         FlomMessage.LockRequest message = new FlomMessage.LockRequest(
                 settings.peerId(), NO_NAME, 0, false, 1, false, 0, false, process, null, attributes, null, null);

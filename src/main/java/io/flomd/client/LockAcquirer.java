@@ -2,22 +2,21 @@ package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.Refusals.Scope;
-import io.flomd.client.transport.Times;
+import io.flomd.client.ServerCalls.Attempts;
+import io.flomd.text.EscapedText;
 import io.flomd.wire.FlomMessage;
+import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires locks for a client without a lease, and opens the connections of every client.
+ * Acquires locks for a client without a lease.
  *
- * <p>{@link #acquire} is a retry loop. It takes a connection from the {@link ConnectionPool} or opens one, makes one
- * attempt ({@link Acquisition}), and retries if the failure concerns the connection or the server rather than the lock.
- * {@link RequestFailover} decides which server is next and when to give up.
+ * <p>Each attempt ({@link Acquisition}) uses a connection from the {@link ConnectionPool} or a new one. This class
+ * decides whether a failure concerns the lock, the connection or the server. {@link ServerCalls} repeats the attempt.
  *
  * <p>Most of the difficulty comes from connections that also hold other locks:
  *
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       client, and must wait until the cluster has released it instead of reporting it as busy.
  * </ul>
  *
- * <p>Thread-safe. The monitor guards only the sets of pending operations, which {@link #close} aborts.
+ * <p>Thread-safe. The monitor guards only the set of pending requests, which {@link #close} aborts.
  */
 final class LockAcquirer {
     /**
@@ -41,66 +40,124 @@ final class LockAcquirer {
 
     record Grant(LockHandle handle, FlomMessage.LockAnswer answer) {}
 
-    final ClientSettings settings;
+    /** The server truncates a request's reason to this many characters when it describes a holder. */
+    private static final int MAX_SHOWN_REASON_LENGTH = 60;
+
+    private final ClientSettings settings;
     private final ClientObserver observer;
-    private final Connector connector;
+    private final ServerCalls calls;
     private final ConnectionPool pool;
     private final Heartbeat heartbeat;
-    final UnresponsiveServers unresponsive;
 
     @GuardedBy("this")
     private final Set<Connection> active = new LinkedHashSet<>();
 
-    @GuardedBy("this")
-    private final Set<ConnectAttempt> connectAttempts = new LinkedHashSet<>();
-
-    private final ChangeSignal changes = new ChangeSignal();
-
-    @GuardedBy("this")
-    private boolean closed;
-
-    LockAcquirer(
-            ClientSettings settings,
-            ClientObserver observer,
-            ConnectionPool pool,
-            Heartbeat heartbeat,
-            UnresponsiveServers unresponsive) {
-        this.settings = settings;
+    LockAcquirer(ServerCalls calls, ClientObserver observer, ConnectionPool pool, Heartbeat heartbeat) {
+        this.settings = calls.settings;
         this.observer = observer;
-        this.connector = new Connector(settings, observer);
+        this.calls = calls;
         this.pool = pool;
         this.heartbeat = heartbeat;
-        this.unresponsive = unresponsive;
     }
 
     /** Acquires the lock, retrying on other connections and servers until it is granted or finally refused. */
     Grant acquire(LockRequest request, Call call) throws InterruptedException {
-        RequestFailover failover = new RequestFailover(request, settings, call);
-        Connection connection = pool.take(request, isDedicated(request, call));
-        while (true) {
-            boolean isNew = connection == null;
-            if (connection == null) {
-                connection = openFor(failover);
+        return calls.run(call, call.patience(settings, request), new Request(request, isDedicated(request, call)));
+    }
+
+    /** What one request remembers between its attempts. */
+    private final class Request implements ServerCalls.Exchange<Grant> {
+        private final LockRequest request;
+        private final boolean isDedicated;
+        private boolean mayReuse = true;
+        private boolean isNew;
+        /** Whether a failed server may have granted the request without answering. */
+        private boolean mayBeGranted;
+
+        Request(LockRequest request, boolean isDedicated) {
+            this.request = request;
+            this.isDedicated = isDedicated;
+        }
+
+        @Override
+        public @Nullable Connection reuse() {
+            Connection pooled = mayReuse ? pool.take(request, isDedicated) : null;
+            mayReuse = false;
+            isNew = pooled == null;
+            return pooled;
+        }
+
+        @Override
+        public @Nullable Grant attempt(Connection connection, Attempts attempts) throws InterruptedException {
+            if (isNew && !pool.begin(connection, request.resource())) {
+                connection.close();
+                throw Refusals.clientClosed();
             }
-            Connection next = null;
             try {
-                Grant grant = requestOn(connection, failover);
-                if (grant != null) {
-                    return grant;
-                }
+                return requestOn(connection, request, attempts);
             } catch (NoAnswerException e) {
-                failover.onNoAnswer(connection.server(), connection.addressCount(), System.nanoTime());
+                mayBeGranted = true;
+                attempts.onFailure(connection, Refusals.silence(connection.server()));
             } catch (ConnectionEndedException e) {
-                onConnectionEnd(failover, connection, isNew, e.end());
+                mayBeGranted = true;
+                onEnd(connection, e.end(), attempts);
             } catch (LockNotAcquiredException e) {
-                if (!failover.isBlockedByOwnGrant(e) || pool.holdsOrRequests(request.resource())) {
+                if (!mayBeGranted
+                        || !namesRequestAsHolder(e, request, settings)
+                        || pool.holdsOrRequests(request.resource())) {
                     throw e;
                 }
-                pause(failover.pauseForOwnGrant(System.nanoTime()), call);
-                next = pool.take(request, isDedicated(request, call));
+                // The lock is not reported as busy, because no other client holds it.
+                mayReuse = true;
+                attempts.repeat(new FlomException(
+                        ReturnCode.NETWORK_TIMEOUT,
+                        "a server failed before it responded, and the lock that it may have granted was not released"));
             }
-            connection = next;
+            return null;
         }
+
+        private void onEnd(Connection connection, ConnectionEnd end, Attempts attempts) throws InterruptedException {
+            String what = "resource '" + request.resource() + "': " + end.detail();
+            if (attempts.patience.isQueued()) {
+                if (end.isProtocolError()) {
+                    throw new FlomException(end.code(), what);
+                }
+                attempts.onFailure(connection, new FlomException(end.code(), end.detail()));
+            } else if (isNew
+                    && connection.hasAnswered()
+                    && !end.isDraining()
+                    && attempts.patience.outage() != null
+                    && new Acquisition(connection, request, settings, attempts, observer).mayBeTooLong()) {
+                throw FailureKind.REFUSED.mark(new FlomException(
+                        end.code(), what + "; the request may be too long (flom.server.max-message-bytes)"));
+            } else if (isNew || !connection.isFlomd() || end.isDraining()) {
+                attempts.onFailure(connection, Refusals.ended(settings, connection, end, what));
+            }
+            // In any other case, a pooled connection has gone stale, for example after a server restart.
+        }
+    }
+
+    /**
+     * Whether a request that does not wait was refused because of a holder that looks like the request itself. The
+     * server describes a holder by its process, which may be truncated, followed by the reason of its request.
+     */
+    static boolean namesRequestAsHolder(
+            LockNotAcquiredException refusal, LockRequest request, ClientSettings settings) {
+        String holder = refusal.holder();
+        String process = settings.process();
+        if (request.mayWait()
+                || refusal.reason() != LockNotAcquiredException.Reason.BUSY
+                || holder == null
+                || process == null) {
+            return false;
+        }
+        String reason = request.reason();
+        String end = reason == null
+                ? ""
+                : EscapedText.plain(
+                        " (" + reason.substring(0, Math.min(reason.length(), MAX_SHOWN_REASON_LENGTH)) + ")");
+        return holder.endsWith(end)
+                && EscapedText.plain(process).startsWith(holder.substring(0, holder.length() - end.length()));
     }
 
     /**
@@ -111,142 +168,32 @@ final class LockAcquirer {
         return request.isCompound() || call.isForSeveralLocks();
     }
 
-    /** Sleeps before a retry, and throws if the client is closed meanwhile. */
-    private void pause(long nanos, Call call) throws InterruptedException {
-        if (changes.await(this::isClosed, System.nanoTime() + nanos, call.interruptible())) {
-            throw closedException();
-        }
-    }
-
-    /** Handles a connection that closed before the grant. Throws if the request must not be retried. */
-    private void onConnectionEnd(RequestFailover failover, Connection connection, boolean isNew, ConnectionEnd end) {
-        failover.onUnanswered();
-        String what = "resource '" + failover.request.resource() + "': " + end.detail();
-        if (failover.isQueued()) {
-            if (end.isProtocolError()) {
-                throw new FlomException(end.code(), what);
-            }
-            String since = ", and no server accepted the request again within "
-                    + Times.millis(settings.reconnectTimeout()) + " ms";
-            failover.onQueueLost(connection.server(), new FlomException(end.code(), what + since), System.nanoTime());
-        } else if (isNew || !connection.isFlomd() || end.isDraining()) {
-            FlomException why = Refusals.ended(settings, connection, end, what);
-            failover.onRejected(connection.server(), connection.addressCount(), why, System.nanoTime());
-        }
-        // In any other case, a pooled connection has gone stale, for example after a server restart. The caller retries
-        // on a new connection.
-    }
-
-    private Connection openFor(RequestFailover failover) throws InterruptedException {
-        while (true) {
-            FlomException failure = null;
-            try {
-                long now = System.nanoTime();
-                Connection connection = open(
-                        failover.skipped(),
-                        failover.remainingNanos(now),
-                        failover.connectDeadlineNanos(now),
-                        failover.call.interruptible());
-                if (connection != null) {
-                    if (pool.begin(connection, failover.request.resource())) {
-                        return connection;
-                    }
-                    connection.close();
-                    throw closedException();
-                }
-            } catch (FlomException e) {
-                failure = e;
-            }
-            pause(failover.onNoServer(failure, System.nanoTime()), failover.call);
-        }
-    }
-
-    /** Opens a connection that is not registered in the pool. Only the configured connect timeouts apply. */
-    Connection open(Set<String> avoided) {
-        try {
-            return Objects.requireNonNull(open(avoided, Times.MAX_NANOS, null, false));
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("the wait cannot be interrupted", e);
-        }
-    }
-
-    /**
-     * Makes a call on a new connection, and tries the next server if it fails.
-     *
-     * @throws FlomException if no server answers within {@link ClientSettings#answerTimeout}
-     */
-    <T> T askAny(Function<Connection, T> call) {
-        long untilNanos = System.nanoTime() + Times.nanos(settings.answerTimeout());
-        Set<String> avoided = new LinkedHashSet<>();
-        while (true) {
-            Connection connection = open(avoided);
-            try {
-                T answer = call.apply(connection);
-                connection.closeGracefully(settings.closeTimeout());
-                return answer;
-            } catch (FlomException e) {
-                connection.close();
-                avoided.add(connection.server());
-                if (avoided.size() >= connection.addressCount() || System.nanoTime() - untilNanos >= 0) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Opens a connection to a server that is not avoided. Returns null if the deadline passes first. */
-    private @Nullable Connection open(
-            Set<String> avoided, long remainingNanos, @Nullable Long deadlineNanos, boolean interruptible)
-            throws InterruptedException {
-        ConnectAttempt connectAttempt;
-        synchronized (this) {
-            if (closed) {
-                throw closedException();
-            }
-            connectAttempt = ConnectAttempt.start(connector, avoided, unresponsive.all(), remainingNanos);
-            connectAttempts.add(connectAttempt);
-        }
-        try {
-            Connection connection = connectAttempt.await(deadlineNanos, interruptible);
-            if (connection == null && isClosed()) {
-                throw closedException();
-            }
-            return connection;
-        } catch (FlomException noServer) {
-            unresponsive.onNoServer(noServer.getMessage());
-            throw noServer;
-        } finally {
-            synchronized (this) {
-                connectAttempts.remove(connectAttempt);
-            }
-        }
-    }
-
     /**
      * Makes one attempt on this connection. Returns null if the refusal applies only to this connection, so that the
      * request should be retried on another one.
      */
-    private @Nullable Grant requestOn(Connection connection, RequestFailover failover)
+    private @Nullable Grant requestOn(Connection connection, LockRequest request, Attempts attempts)
             throws InterruptedException, ConnectionEndedException, NoAnswerException {
-        LockRequest request = failover.request;
         // After any unexpected failure, close the connection, because that reliably withdraws the request.
         boolean mustClose = true;
         try {
             beginRequest(connection);
-            FlomMessage.LockAnswer answer = new Acquisition(connection, failover, observer).run();
-            unresponsive.onAnswer(connection.server());
+            FlomMessage.LockAnswer answer = new Acquisition(connection, request, settings, attempts, observer).run();
+            attempts.onAnswer(connection);
             mustClose = false;
             return new Grant(
-                    new ConnectionLockHandle(connection, pool, request, isDedicated(request, failover.call), settings),
+                    new ConnectionLockHandle(connection, pool, request, isDedicated(request, attempts.call), settings),
                     answer);
         } catch (LockNotAcquiredException e) {
-            unresponsive.onAnswer(connection.server());
+            if (e.scope() != Scope.SERVER) {
+                attempts.onAnswer(connection);
+            }
             if (e.reason() == LockNotAcquiredException.Reason.TIMEOUT) {
                 mustClose = withdraw(connection, request);
                 throw e;
             }
             boolean isShared = pool.isShared(connection);
-            Scope scope = e.scope() == Scope.UNKNOWN ? inferScope(connection, isShared, failover) : e.scope();
+            Scope scope = e.scope() == Scope.UNKNOWN ? inferScope(connection, isShared, attempts.patience) : e.scope();
             mustClose = returnAfterRefusal(connection, isShared, request, e);
             if (scope == Scope.SERVER) {
                 throw new ConnectionEndedException(ConnectionEnd.draining(connection.server()));
@@ -262,9 +209,7 @@ final class LockAcquirer {
             avoidServer(connection);
             throw e;
         } catch (ConnectionEndedException | FlomException e) {
-            if (isClosed()) {
-                throw closedException();
-            }
+            calls.requireOpen();
             throw e;
         } finally {
             endRequest(connection);
@@ -291,8 +236,8 @@ final class LockAcquirer {
      * Infers whether a refusal applies to the request, the connection or the whole server. This is needed for servers
      * that do not report the scope, such as flomd 0.2.
      */
-    private static Scope inferScope(Connection connection, boolean isShared, RequestFailover failover) {
-        if (!failover.isQueued()) {
+    private static Scope inferScope(Connection connection, boolean isShared, Patience patience) {
+        if (!patience.isQueued()) {
             return isShared ? Scope.CONNECTION : Scope.REQUEST;
         } else if (!isShared) {
             // If the server is shutting down and the connection holds no locks, the server closes it right after the
@@ -302,9 +247,8 @@ final class LockAcquirer {
         return isShared || connection.end() != null ? Scope.SERVER : Scope.REQUEST;
     }
 
-    /** Marks the server as unresponsive and closes its idle connections. Connections that hold locks stay open. */
+    /** Closes the idle connections to a silent server. Connections that hold locks stay open. */
     private void avoidServer(Connection connection) {
-        unresponsive.onNoAnswer(connection);
         for (Connection idle : pool.takeIdle(connection.server())) {
             idle.close();
         }
@@ -327,9 +271,7 @@ final class LockAcquirer {
     }
 
     private synchronized void beginRequest(Connection connection) {
-        if (closed) {
-            throw closedException();
-        }
+        calls.requireOpen();
         active.add(connection);
         if (!settings.heartbeat().isZero()) {
             connection.enableHeartbeats();
@@ -343,28 +285,14 @@ final class LockAcquirer {
 
     /** Returns the number of pending requests and connection attempts. Used by leak tests. */
     synchronized int pendingCount() {
-        return active.size() + connectAttempts.size();
-    }
-
-    synchronized boolean isClosed() {
-        return closed;
-    }
-
-    static IllegalStateException closedException() {
-        return new IllegalStateException("the client is closed");
+        return active.size() + calls.pendingCount();
     }
 
     void close() {
+        calls.close();
         List<Connection> connections;
-        List<ConnectAttempt> unfinished;
         synchronized (this) {
-            closed = true;
             connections = List.copyOf(active);
-            unfinished = List.copyOf(connectAttempts);
-        }
-        changes.announce();
-        for (ConnectAttempt connectAttempt : unfinished) {
-            connectAttempt.abandon();
         }
         pool.close();
         for (Connection connection : connections) {

@@ -591,14 +591,14 @@ public final class LockRequest {
      * Returns the options to send. If the request has no options, the result is null, so that servers other than flomd
      * accept the request.
      *
-     * @param startNanos when the call started; the server uses this to find the newest request of a group
+     * @param waitedNanos the time since the call started; the server uses this to find the newest request of a group
      */
     @Nullable
-    OptionAttributes options(long startNanos) {
+    OptionAttributes options(long waitedNanos) {
         if (!hasOptions()) {
             return null;
         }
-        long waitedMillis = group() == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        long waitedMillis = group() == null ? 0 : TimeUnit.NANOSECONDS.toMillis(waitedNanos);
         return new OptionAttributes(
                 priority(),
                 group(),

@@ -5,31 +5,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses how a request is acquired, and registers the granted lock with the client. A request goes through
- * {@link LockAcquirer}, or through {@link LeaseAcquisition} if the client has a lease. A compound request falls back to
+ * {@link LockAcquirer}, or through the {@link LeaseSession} if the client has a lease. A compound request falls back to
  * {@link SeveralLocks} if the server cannot grant it in one step. Thread-safe.
  */
 final class RequestRouter {
     private final FlomClient client;
     private final ClientObserver observer;
     private final LockAcquirer acquirer;
-    private final @Nullable LeaseManager leaseManager;
+    private final @Nullable LeaseDriver lease;
     private final HeldLocks held;
 
     /**
      * Creates the router of a client.
      *
-     * @param leaseManager null if the client has no lease
+     * @param lease null if the client has no lease
      */
     RequestRouter(
             FlomClient client,
             ClientObserver observer,
             LockAcquirer acquirer,
-            @Nullable LeaseManager leaseManager,
+            @Nullable LeaseDriver lease,
             HeldLocks held) {
         this.client = client;
         this.observer = observer;
         this.acquirer = acquirer;
-        this.leaseManager = leaseManager;
+        this.lease = lease;
         this.held = held;
     }
 
@@ -40,10 +40,10 @@ final class RequestRouter {
                     + "': a lock that is acquired asynchronously cannot be owned by a thread");
         }
         Call call = Call.begin(client.settings(), true);
-        if (leaseManager == null || SeveralLocks.isOversized(request)) {
+        if (lease == null || SeveralLocks.isOversized(request)) {
             return AsyncLocks.onThread(() -> acquire(request, call));
         }
-        LeaseAcquisition acquisition = new LeaseAcquisition(request, call, leaseManager, null);
+        LeaseLockHandle acquisition = new LeaseLockHandle(lease, request, call, null);
         return AsyncLocks.of(
                 acquisition, grant -> hold(request, false, grant), refusal -> acquireOneByOne(request, call, refusal));
     }
@@ -122,9 +122,9 @@ final class RequestRouter {
             return hold(
                     request,
                     call.isForSeveralLocks(),
-                    leaseManager == null
+                    lease == null
                             ? acquirer.acquire(request, call)
-                            : new LeaseAcquisition(request, call, leaseManager, null).await(observer));
+                            : new LeaseLockHandle(lease, request, call, null).await(observer));
         } catch (LockNotAcquiredException e) {
             boolean isOwn = e.reason() == LockNotAcquiredException.Reason.TIMEOUT
                     && request.parts().stream().anyMatch(part -> !part.hasParent() && held.overlap(part.resource()));
@@ -147,14 +147,14 @@ final class RequestRouter {
     private HeldLock hold(HeldLock lock, LockHandle handle) {
         if (!held.add(lock)) {
             handle.drop();
-            throw LockAcquirer.closedException();
+            throw Refusals.clientClosed();
         }
         handle.watch(lock);
         return lock;
     }
 
     private void requireLeaseIfNeeded(LockRequest request) {
-        if (leaseManager == null && request.needsLease()) {
+        if (lease == null && request.needsLease()) {
             throw new IllegalArgumentException("resource '" + request.resource()
                     + "': a hold time or keep time requires a client with a lease (ClientSettings.Builder.lease)");
         }

@@ -21,6 +21,7 @@ public final class ServerUnavailableException extends FlomException {
 
     @Override
     FlomException copy() {
-        return new ServerUnavailableException(code(), String.valueOf(getMessage()), getCause());
+        return FailureKind.of(this)
+                .mark(new ServerUnavailableException(code(), String.valueOf(getMessage()), getCause()));
     }
 }

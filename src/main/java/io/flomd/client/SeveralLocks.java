@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.transport.Times;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.RequestNames;
 import io.flomd.resource.ResourceName;
@@ -48,7 +49,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
         if (parts == 1 || parts > MAX_PARTS) {
             return parts > MAX_PARTS;
         }
-        OptionAttributes options = request.options(System.nanoTime());
+        OptionAttributes options = request.options(0);
         FlomMessage message = new FlomMessage.LockRequest(
                 null, request.resource().bytesAsText(), 0, false, 1, false, 0, false, null, null, null, null, options);
         return MessageWriter.encode(message).length > MAX_REQUEST_BYTES;
@@ -140,7 +141,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
         return locks.stream()
                 .map(lock -> lock.handle.stopByNanos())
                 .filter(Objects::nonNull)
-                .reduce(ClientLease::earlier)
+                .reduce(Times::earlier)
                 .orElse(null);
     }
 

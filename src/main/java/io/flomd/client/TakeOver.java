@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.LeaseSession.Reserved;
 import io.flomd.client.transport.Times;
 import io.flomd.http.HttpCall;
 import io.flomd.text.EscapedText;
@@ -15,10 +16,7 @@ import org.jspecify.annotations.Nullable;
  * That lets the server notify the client if the lock is lost.
  */
 record TakeOver(
-        URI service, @Nullable String token, @Nullable SSLContext tls, LeaseManager manager) {
-    /** Identifies a request that was started over HTTP, by its lease and its number in that lease. */
-    record Started(ClientLease lease, long number) {}
-
+        URI service, @Nullable String token, @Nullable SSLContext tls, LeaseDriver lease) {
     /**
      * Validates a take-over.
      *
@@ -43,13 +41,12 @@ record TakeOver(
      */
     LockAcquirer.Grant acquire(LockRequest request, @Nullable String group, ClientObserver observer)
             throws InterruptedException {
-        LeaseRenewer renewer = manager.current();
-        renewer.awaitOpen();
-        Started begun = new Started(renewer.lease, renewer.lease.nextNumber());
+        lease.open(Call.begin(lease.settings, true));
+        Reserved begun = lease.reserve();
         try {
             send("PUT", begun, "/take-over", form(request, group));
-            Call call = Call.begin(manager.acquirer.settings, true);
-            return new LeaseAcquisition(request, call, manager, begun).await(observer);
+            Call call = Call.begin(lease.settings, true);
+            return new LeaseLockHandle(lease, request, call, begun).await(observer);
         } catch (InterruptedException | RuntimeException | Error e) {
             undo(begun);
             throw e;
@@ -71,7 +68,7 @@ record TakeOver(
     }
 
     /** Releases the lock after a failure, because the service may have granted it even though no answer arrived. */
-    private void undo(Started begun) {
+    private void undo(Reserved begun) {
         try {
             send("DELETE", begun, "", "");
         } catch (FlomException unanswered) {
@@ -80,16 +77,16 @@ record TakeOver(
         }
     }
 
-    private void send(String method, Started begun, String action, String form) {
+    private void send(String method, Reserved begun, String action, String form) {
         // Strip any user and password from the URL. Java would not send them, and error messages must not show them.
         String address = service.toString().replaceFirst("//[^/]*@", "//").replaceFirst("/$", "");
-        String url = address + "/api/v1/lease/locks/" + begun.number + action;
-        int limitMillis = Times.socketMillis(manager.acquirer.settings.tryTimeout());
+        String url = address + "/api/v1/lease/locks/" + begun.number() + action;
+        int limitMillis = Times.socketMillis(lease.settings.tryTimeout());
         try {
             HttpCall.Response response = new HttpCall(method, URI.create(url).toURL(), false)
                     .timeout(limitMillis)
                     .tls(tls)
-                    .header("Flom-Lease", begun.lease.secret)
+                    .header("Flom-Lease", begun.secret())
                     .header("Authorization", token == null ? null : "Bearer " + token)
                     .form(form)
                     .send();

@@ -8,8 +8,10 @@ import io.flomd.tls.PeerNames;
 import io.flomd.tls.TlsFileException;
 import io.flomd.tls.TlsIdentity;
 import io.flomd.wire.ReturnCode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -19,6 +21,7 @@ import java.util.Objects;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
@@ -63,7 +66,11 @@ final class TlsHandshake {
                 }
                 return secured;
             } catch (IOException e) {
-                throw watchdog.hasExpired() ? late(tcp.server(), e, limit) : failure(tcp.server(), e, trust);
+                if (watchdog.hasExpired()) {
+                    throw FailureKind.SILENT.mark(late(tcp.server(), e, limit));
+                }
+                FlomException why = failure(tcp.server(), e, trust);
+                throw isDisconnect(e) ? FailureKind.TURNED_AWAY.mark(why) : why;
             }
         } catch (RuntimeException | Error e) {
             tcp.close();
@@ -151,6 +158,13 @@ final class TlsHandshake {
             case PRIVATE_KEY -> ReturnCode.SSL_CTX_USE_PRIVATEKEY_FILE_ERROR;
             case CA_CERTIFICATE -> ReturnCode.SSL_CTX_LOAD_VERIFY_LOCATIONS_ERROR;
         };
+    }
+
+    /** Whether the peer has closed the connection without an alert, as a proxy without a server does. */
+    static boolean isDisconnect(IOException e) {
+        return !(e instanceof SSLException)
+                || e.getCause() instanceof EOFException
+                || e.getCause() instanceof SocketException;
     }
 
     private static FlomException late(String server, IOException e, Duration limit) {

@@ -14,15 +14,14 @@
  *
  * <ul>
  *   <li>Without a lease, a lock belongs to a connection. {@code LockAcquirer} takes one from the
- *       {@code ConnectionPool}, and {@code RequestFailover} decides about retries.
- *   <li>With a lease, a lock belongs to the {@code ClientLease}. {@code LeaseRenewer} keeps the lease alive and
- *       connected, and each request has a {@code LeaseLockMachine}.
+ *       {@code ConnectionPool}, and {@code ServerCalls} repeats its attempts.
+ *   <li>With a lease, a lock belongs to the {@code LeaseSession}, a state machine that {@code LeaseDriver} runs.
  * </ul>
  *
- * <p>Both paths use {@code Connector} to open a {@code Connection}, and both produce a {@code LockHandle}, through
- * which the {@code HeldLock} talks to the server. Three terms recur: a <em>compound</em> request asks for several locks
- * or refers to held ones, the <em>hold time</em> is the maximum time for which a lock is held, and the <em>keep
- * time</em> is the minimum.
+ * <p>On both paths, {@code Failover} decides about retries. Both use {@code Connector} to open a {@code Connection},
+ * and both produce a {@code LockHandle}, through which the {@code HeldLock} talks to the server. Three terms recur: a
+ * <em>compound</em> request asks for several locks or refers to held ones, the <em>hold time</em> is the maximum time
+ * for which a lock is held, and the <em>keep time</em> is the minimum.
  */
 @NullMarked
 package io.flomd.client;

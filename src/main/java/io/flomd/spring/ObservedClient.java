@@ -1,5 +1,6 @@
 package io.flomd.spring;
 
+import io.flomd.client.FailureKind;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
@@ -8,15 +9,12 @@ import io.flomd.client.LockLoss;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockNotAcquiredException.Reason;
 import io.flomd.client.LockRequest;
-import io.flomd.wire.ReturnCode;
+import io.flomd.client.ServerWait;
 import io.micrometer.observation.Observation;
-import java.time.Duration;
-import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,18 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ObservedClient {
     private static final Logger LOG = LoggerFactory.getLogger(ObservedClient.class);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
-
-    /** Return codes that indicate a server outage, so that a later retry may succeed. */
-    private static final Set<ReturnCode> OUTAGES = EnumSet.of(
-            ReturnCode.NETWORK_TIMEOUT,
-            ReturnCode.CONNECTION_CLOSED,
-            ReturnCode.CONNECTION_REFUSED,
-            ReturnCode.CONNECT_ERROR,
-            ReturnCode.GETADDRINFO_ERROR,
-            ReturnCode.RECV_ERROR,
-            ReturnCode.SEND_ERROR,
-            ReturnCode.SOCKET_ERROR);
 
     /**
      * The loss that was logged last. All locks of a lost lease share one {@code LockLoss} instance, so comparing with
@@ -67,18 +53,22 @@ final class ObservedClient {
     }
 
     ObservedLock acquire(LockRequest request) throws InterruptedException {
-        return acquire(request, true);
+        return acquire(request, () -> JobLocks.acquire(client, request));
     }
 
-    private ObservedLock acquire(LockRequest request, boolean interruptible) throws InterruptedException {
+    private interface Acquisition {
+        HeldLock run() throws InterruptedException;
+    }
+
+    private ObservedLock acquire(LockRequest request, Acquisition acquisition) throws InterruptedException {
         if (jobs == null) {
-            return acquireObserved(request, interruptible);
+            return acquireObserved(request, acquisition);
         }
         RunningJobs.Job job = jobs.begin(client);
         ObservedLock lock = null;
         boolean hasStarted = false;
         try {
-            lock = acquireObserved(request, interruptible);
+            lock = acquireObserved(request, acquisition);
             jobs.onGranted(job, lock);
             hasStarted = true;
             return lock;
@@ -92,11 +82,11 @@ final class ObservedClient {
         }
     }
 
-    private ObservedLock acquireObserved(LockRequest request, boolean interruptible) throws InterruptedException {
+    private ObservedLock acquireObserved(LockRequest request, Acquisition acquisition) throws InterruptedException {
         Observation wait = observations.begin("wait", request);
         String outcome = "failed";
         try {
-            HeldLock held = interruptible ? JobLocks.acquire(client, request) : client.acquireUninterruptibly(request);
+            HeldLock held = acquisition.run();
             held.onLost(loss -> logLoss(request, loss));
             ObservedLock lock = new ObservedLock(client, held, observations.begin("hold", request));
             outcome = "acquired";
@@ -122,7 +112,7 @@ final class ObservedClient {
      */
     private void noteFailure(FlomException failure) {
         boolean wasOutage = isOutage;
-        isOutage = OUTAGES.contains(failure.code());
+        isOutage = FailureKind.of(failure).isOutage();
         if (wasOutage && isOutage) {
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
                 cause.setStackTrace(new StackTraceElement[0]);
@@ -146,7 +136,8 @@ final class ObservedClient {
 
     private Optional<ObservedLock> tryAcquire(LockRequest request, boolean interruptible) throws InterruptedException {
         try {
-            return Optional.of(acquire(request, interruptible));
+            return Optional.of(
+                    interruptible ? acquire(request) : acquire(request, () -> client.acquireUninterruptibly(request)));
         } catch (LockNotAcquiredException e) {
             requireBusy(e);
             return Optional.empty();
@@ -156,7 +147,8 @@ final class ObservedClient {
     /** Logs the refusal if it only means that the lock is busy. Any other refusal is thrown. */
     static void requireBusy(LockNotAcquiredException refusal) {
         Reason reason = refusal.reason();
-        if (reason != Reason.BUSY && reason != Reason.TIMEOUT && reason != Reason.CANNOT_WAIT) {
+        boolean isBusy = reason == Reason.BUSY || reason == Reason.TIMEOUT || reason == Reason.CANNOT_WAIT;
+        if (!isBusy || FailureKind.of(refusal).isOutage()) {
             throw refusal;
         }
         LOG.debug("Not acquired: {}", refusal.getMessage());
@@ -185,29 +177,12 @@ final class ObservedClient {
     }
 
     private ObservedLock acquireWithRetry(LockRequest request, boolean interruptible) throws InterruptedException {
-        boolean wasInterrupted = false;
-        try {
-            for (boolean isFirst = true; true; isFirst = false) {
-                try {
-                    return acquire(request, interruptible);
-                } catch (FlomException e) {
-                    if (!OUTAGES.contains(e.code())) {
-                        throw e;
-                    } else if (isFirst) {
-                        LOG.warn(
-                                "The lock on resource '{}' is waiting for a server: {}",
-                                request.resource(),
-                                e.getMessage());
-                    }
-                    // Clear the interrupt status, because parkNanos would otherwise return immediately.
-                    wasInterrupted |= !interruptible && Thread.interrupted();
-                    LockSupport.parkNanos(this, RETRY_PAUSE.toNanos());
-                }
+        AtomicBoolean isLogged = new AtomicBoolean();
+        ServerWait wait = ServerWait.forever(why -> {
+            if (!isLogged.getAndSet(true)) {
+                LOG.warn("The lock on resource '{}' is waiting for a server: {}", request.resource(), why.getMessage());
             }
-        } finally {
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        });
+        return acquire(request, () -> wait.acquire(client, request, interruptible));
     }
 }

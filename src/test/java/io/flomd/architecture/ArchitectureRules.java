@@ -179,6 +179,7 @@ public final class ArchitectureRules {
                         .should()
                         .beFreeOfCycles());
         rules.put("the client does not wait inside a monitor", new MonitorRule(inside("client")).rule());
+        rules.put("the state machines of the client are pure", StateMachineRule.of(base));
         rules.putAll(new DeterminismRules(base).all());
         return rules;
     }

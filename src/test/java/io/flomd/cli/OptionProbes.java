@@ -13,6 +13,7 @@ import io.flomd.cli.service.ServiceUrl;
 import io.flomd.cli.terminal.CommandContext;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.client.ClientSettings;
+import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.tls.TlsFiles;
 import java.nio.file.Files;
@@ -114,7 +115,9 @@ final class OptionProbes {
                 RESOURCE_TIMEOUT,
                 "=0",
                 Scene.SETTINGS,
-                seen -> new ServerSearch(null, seen.settings(), seen.context(), null).leftMillis() == 0);
+                seen -> !new ServerSearch(null, seen.settings(), seen.context(), null)
+                        .withTimeLeft(LockRequest.of("r"))
+                        .mayWait());
         add(
                 QUIET,
                 " -o0",

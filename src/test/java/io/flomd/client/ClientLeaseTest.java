@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -110,16 +109,13 @@ class ClientLeaseTest {
     void releaseThrowsLockLostExceptionWhenLeaseHasExpired() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
-            ClientLease lease = ((LeaseLockHandle) lock.handle).lease;
-            // Wait inside the condition, which runs while the lock of lease.changes is held. This blocks the renewal
-            // and expiry threads, as if the process were suspended.
-            lease.changes.awaitUninterruptibly(
-                    () -> {
-                        await().pollInSameThread().until(() -> lease.validNanos() <= 0);
-                        assertThatThrownBy(lock::release).isInstanceOf(LockLostException.class);
-                        return true;
-                    },
-                    null);
+            LeaseDriver driver = ((LeaseLockHandle) lock.handle).driver;
+            // Waiting inside a query blocks all threads of the lease, as if the process were suspended.
+            driver.read(() -> {
+                await().pollInSameThread()
+                        .until(() -> driver.session.left(System.nanoTime()).isNegative());
+                return assertThatThrownBy(lock::release).isInstanceOf(LockLostException.class);
+            });
         }
     }
 
@@ -374,20 +370,16 @@ class ClientLeaseTest {
     @Test
     void doesNotResendCancelledRequest() throws Exception {
         List<String> sent = new CopyOnWriteArrayList<>();
-        CountDownLatch withdrawn = new CountDownLatch(1);
         ClientObserver observer = new ClientObserver() {
             @Override
             public void onSent(String message) {
                 sent.add(message);
-                // Pause the retrying thread here, just before it would resend the request for "s".
-                if (sent.stream().filter(ClientLeaseTest::isForR).count() > 2 && isForR(message)) {
-                    awaitQuietly(withdrawn);
-                }
             }
         };
         try (FlomClient client = new FlomClient(clientOfOneServerSettings(), observer);
                 FlomClient other = other()) {
             client.acquire(LockRequest.of("t"));
+            HeldLock marker = client.acquire(LockRequest.of("u"));
             other.acquire(REQUEST);
             other.acquire(LockRequest.of("s"));
             client.acquireAsync(REQUEST);
@@ -398,24 +390,21 @@ class ClientLeaseTest {
             await().atMost(LIMIT)
                     .until(() -> sent.stream().filter(ClientLeaseTest::isForR).count() > 2);
             next.cancel(false);
+            // An attempt may be under way. Messages keep their order, so this release follows it and its withdrawal.
+            marker.release();
             int before = sent.size();
-            withdrawn.countDown();
             await().atMost(LIMIT)
-                    .until(() -> sent.stream().filter(ClientLeaseTest::isForR).count() > 4);
+                    .until(() -> sent.stream()
+                                    .skip(before)
+                                    .filter(ClientLeaseTest::isForR)
+                                    .count()
+                            > 1);
             assertThat(sent.stream().skip(before)).noneMatch(message -> message.contains("name=\"cw==\""));
         }
     }
 
     private static boolean isForR(String message) {
         return message.contains("name=\"cg==\"");
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /** Both servers are down when close() is called. One comes back only when close() notifies the loss listener. */

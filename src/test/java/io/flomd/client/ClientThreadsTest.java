@@ -69,7 +69,7 @@ class ClientThreadsTest extends ClientFixture {
     void heartbeatStaysStoppedWhenThreadCreationFails() throws Exception {
         ClientSettings settings =
                 ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1)).build();
-        ConnectionPool pool = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
+        ConnectionPool pool = new ConnectionPool(1, 1, new Failover(settings));
         Heartbeat heartbeat = new Heartbeat(pool, settings, new SleepDetector(System::currentTimeMillis));
         assertFailsAtLimit(() -> {
             heartbeat.watch();

@@ -288,6 +288,7 @@ class ClientTlsTest {
         try (ScriptedServer server = new ScriptedServer(new ScriptedServer.Pause(600_000));
                 FlomClient client = new FlomClient(settings(server.port())
                         .tls(ClientTls.of(good))
+                        .answerTimeout(Duration.ofSeconds(2))
                         .connectTimeout(Duration.ofMillis(300))
                         .build())) {
             FlomException failure =

@@ -62,6 +62,7 @@ class ConnectAttemptTest {
 
         FlomClient client(Duration limit) {
             return new FlomClient(ClientSettings.builder(address)
+                    .reconnectTimeout(Duration.ZERO)
                     .connectTimeout(limit)
                     .discovery(new DiscoverySettings(1, limit, 1))
                     .build());
@@ -117,6 +118,7 @@ class ConnectAttemptTest {
     void nanosecondTimeoutIsNotTreatedAsUnlimited(String kind) throws Exception {
         try (HangingServer place = new HangingServer(kind);
                 FlomClient client = new FlomClient(ClientSettings.builder(place.address)
+                        .reconnectTimeout(Duration.ZERO)
                         .connectTimeout(Duration.ofNanos(1))
                         .build())) {
             assertThat(new Waiter(client).end()).isInstanceOf(ServerUnavailableException.class);
@@ -153,6 +155,7 @@ class ConnectAttemptTest {
         try (HangingServer place = new HangingServer("tcp")) {
             FlomClient client = new FlomClient(ClientSettings.builder(place.address)
                     .lease(HOUR)
+                    .reconnectTimeout(Duration.ZERO)
                     .connectTimeout(HOUR)
                     .closeTimeout(HOUR)
                     .build());
@@ -167,6 +170,7 @@ class ConnectAttemptTest {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 FlomClient client = new FlomClient(
                         ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", listener.getLocalPort()))
+                                .reconnectTimeout(Duration.ZERO)
                                 .connectTimeout(HOUR)
                                 .build())) {
             CompletableFuture<Void> server = CompletableFuture.runAsync(() -> {
@@ -231,6 +235,7 @@ class ConnectAttemptTest {
         try (TestServer server = new TestServer();
                 FlomClient client = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))
+                        .reconnectTimeout(Duration.ZERO)
                         .connectTimeout(ENDLESS)
                         .answerTimeout(ENDLESS)
                         .closeTimeout(ENDLESS)

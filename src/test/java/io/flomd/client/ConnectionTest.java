@@ -68,7 +68,8 @@ class ConnectionTest {
 
     @Test
     void notifiesNewOwnerOfCloseWhenConnectionIsTakenWhileBeingAddedToPool() throws Exception {
-        ConnectionPool idle = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
+        ConnectionPool idle =
+                new ConnectionPool(1, 1, new Failover(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", 1))));
         CyclicBarrier start = new CyclicBarrier(2);
         for (int round = 0; round < 2_000; round++) {
             Silence transport = new Silence();
@@ -190,20 +191,13 @@ class ConnectionTest {
 
     @Test
     void retryDoesNotRestartLockWaitTimeout() {
-        try (ScriptedServer server = new ScriptedServer(first(1))) {
-            Connection connection = new Connector(settings(server), ClientObserver.NONE).connect(new ConnectAttempt());
-            long hourAgoNanos = System.nanoTime() - Duration.ofHours(1).toNanos();
-            RequestFailover failover = new RequestFailover(
-                    REQUEST.waitingAtMost(Duration.ofMinutes(59)),
-                    settings(server),
-                    new Call(hourAgoNanos, true, null, null));
-            failover.onSending(hourAgoNanos);
-            Acquisition repeated = new Acquisition(connection, failover, ClientObserver.NONE);
-            assertThatThrownBy(repeated::run)
+        try (ScriptedServer server = new ScriptedServer(first(1));
+                FlomClient client = new FlomClient(settings(server))) {
+            Call hourAgo = new Call(System.nanoTime() - Duration.ofHours(1).toNanos(), true, null, null, null);
+            assertThatThrownBy(() -> client.router.acquire(REQUEST.waitingAtMost(Duration.ofMinutes(59)), hourAgo))
                     .isInstanceOfSatisfying(
                             LockNotAcquiredException.class,
                             e -> assertThat(e.reason()).isEqualTo(LockNotAcquiredException.Reason.TIMEOUT));
-            connection.close();
         }
     }
 }

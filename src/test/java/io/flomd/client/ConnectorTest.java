@@ -90,7 +90,7 @@ class ConnectorTest {
         first.close();
         second.close();
         try (FlomClient client = client()) {
-            assertThatThrownBy(() -> client.acquire(REQUEST))
+            assertThatThrownBy(() -> client.acquire(REQUEST.notWaiting()))
                     .isInstanceOf(ServerUnavailableException.class)
                     .hasMessageContaining("127.0.0.1:" + firstPort)
                     .hasMessageContaining("127.0.0.1:" + secondPort);
@@ -98,11 +98,11 @@ class ConnectorTest {
     }
 
     @Test
-    void doesNotRetryAfterDisconnectWhenNoOtherServerIsConfigured() {
+    void requestThatDoesNotWaitFailsWhenOnlyServerDisconnects() {
         try (ScriptedServer server = new ScriptedServer(new Close());
                 FlomClient client =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", server.port())))) {
-            assertThatThrownBy(() -> client.acquire(REQUEST)).isInstanceOf(FlomException.class);
+            assertThatThrownBy(() -> client.acquire(REQUEST.notWaiting())).isInstanceOf(FlomException.class);
             assertThat(server.connections()).isEqualTo(1);
         }
     }

@@ -370,13 +370,13 @@ class FlomClientTest {
                 FlomClient badPort = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", 70_000)));
                 FlomClient badHost =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("no-such-host.invalid", 1)))) {
-            assertThatThrownBy(() -> client.acquire(REQUEST))
+            assertThatThrownBy(() -> client.tryAcquire(REQUEST.waitingAtMost(Duration.ofMillis(100))))
                     .isInstanceOf(ServerUnavailableException.class)
                     .hasMessageContaining("127.0.0.1:" + port);
             assertThatThrownBy(() -> badPort.acquire(REQUEST))
                     .isInstanceOf(ServerUnavailableException.class)
                     .hasMessageContaining("70000");
-            assertThatThrownBy(() -> badHost.acquire(REQUEST))
+            assertThatThrownBy(() -> badHost.acquire(REQUEST.notWaiting()))
                     .asInstanceOf(type(FlomException.class))
                     .satisfies(e -> assertThat(e.code()).isEqualTo(ReturnCode.GETADDRINFO_ERROR));
         }

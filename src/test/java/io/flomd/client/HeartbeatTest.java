@@ -60,7 +60,7 @@ class HeartbeatTest {
     @Test
     void startsNoHeartbeatThreadWhenIntervalIsZero() {
         ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1));
-        ConnectionPool pool = new ConnectionPool(1, 1, new UnresponsiveServers(ClientObserver.NONE));
+        ConnectionPool pool = new ConnectionPool(1, 1, new Failover(settings.build()));
         Heartbeat none = new Heartbeat(
                 pool, settings.heartbeat(Duration.ZERO).build(), new SleepDetector(System::currentTimeMillis));
         none.watch();

@@ -8,6 +8,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
+import io.flomd.table.LockTable;
 import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
@@ -49,7 +50,8 @@ class FirewallIT {
     @BeforeAll
     void startNodes(@TempDir Path root) {
         SystemRequirements.requireNamespaces("ip", "sysctl", "curl", "nft");
-        nodes = new ClusterNodes(root);
+        // One test goes back to the latest release, which needs a table of its level.
+        nodes = new ClusterNodes(root, "--flom.cluster.max-level=" + LockTable.LEVEL_5);
     }
 
     @AfterEach

@@ -143,6 +143,10 @@ final class NodeTime {
         return scheduler.nowMicros() - wokenMicros < micros;
     }
 
+    boolean isAsleep() {
+        return asleepMicros >= 0;
+    }
+
     boolean isFrozen() {
         return frozen;
     }

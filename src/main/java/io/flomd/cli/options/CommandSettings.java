@@ -110,6 +110,8 @@ public final class CommandSettings {
     public int keepaliveIntervalSeconds = 10;
     public int keepaliveProbes = 6;
     public int reconnectTimeoutMillis = 120_000;
+    /** Whether an option or a configuration file has set the reconnect timeout. */
+    public boolean hasReconnectTimeout;
     /** Whether to keep retrying for {@link #reconnectTimeoutMillis} if no server is reachable at first. */
     public boolean retriesConnection = true;
 

@@ -138,6 +138,7 @@ abstract class SettingValues {
         settings.keepaliveProbes = number(TCP_KEEPALIVE_PROBES, settings.keepaliveProbes);
         settings.heartbeatMillis = number(HEARTBEAT, settings.heartbeatMillis);
         settings.reconnectTimeoutMillis = number(RECONNECT_TIMEOUT, settings.reconnectTimeoutMillis);
+        settings.hasReconnectTimeout |= has(RECONNECT_TIMEOUT);
     }
 
     private void tls() throws CommandFailure {

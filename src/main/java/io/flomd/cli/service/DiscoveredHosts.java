@@ -5,8 +5,8 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.Output;
 import io.flomd.client.ClientObserver;
 import io.flomd.client.Discovery;
+import io.flomd.client.FailureKind;
 import io.flomd.client.FlomException;
-import io.flomd.client.RetryPolicy;
 import io.flomd.client.ServerAddress;
 import io.flomd.text.EscapedText;
 import java.net.NetworkInterface;
@@ -48,7 +48,7 @@ record DiscoveredHosts(CommandSettings settings, Output output) {
                     settings.networkInterface == null ? null : NetworkInterface.getByName(settings.networkInterface);
             return new Discovery(target, only, ClientFactory.discovery(settings), ClientObserver.NONE).findAll();
         } catch (FlomException | SocketException e) {
-            if (e instanceof FlomException failure && RetryPolicy.classify(failure) == RetryPolicy.Failure.NO_PATH) {
+            if (e instanceof FlomException failure && FailureKind.of(failure) == FailureKind.NO_PATH) {
                 return List.of();
             }
             throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));

@@ -1,28 +1,36 @@
 package io.flomd.cli.service;
 
 import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.Options;
 import io.flomd.cli.terminal.CommandContext;
+import io.flomd.client.FailureKind;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
-import io.flomd.client.RetryPolicy;
+import io.flomd.client.HeldLock;
+import io.flomd.client.LockRequest;
+import io.flomd.client.ServerAddress;
+import io.flomd.client.ServerUnavailableException;
+import io.flomd.client.ServerWait;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers when no server is reachable, or when the server fails before it grants the lock. It either starts a local
- * server or waits until the service is back.
+ * Says how long the command waits for a server, and reacts to an outage: it starts a local server, or tells the user.
+ * The client library makes the attempts.
  */
 public final class ServerSearch {
-    private static final int PAUSE_MILLIS = 500;
-
     private final FlomClient client;
     private final CommandSettings settings;
     private final CommandContext context;
     private final @Nullable ServerContact contact;
     private final long startNanos = System.nanoTime();
-    private boolean hasStarted;
+    private boolean hasStartFailed;
+    private boolean hasWaited;
     private boolean hasPrinted;
 
     /** @param contact null if the action acquires no lock */
@@ -35,104 +43,164 @@ public final class ServerSearch {
     }
 
     /**
-     * Connects the client to another server.
+     * Connects the client.
      *
-     * @throws FlomException if none is found within {@code --reconnect-timeout} and {@code -o}
+     * @param onMissing runs once if the first attempt finds no server
+     * @throws FlomException if none is found in time
      */
-    public void replace(FlomException missing) throws InterruptedException {
-        int limit = limitMillis();
-        FlomException why = missing;
-        if (mayStartServer(missing) && (!hasStarted || leftOf(limit) > 0)) {
-            try {
-                startServer(missing, limit);
-                return;
-            } catch (FlomException e) {
-                if (settings.socketName != null) {
-                    // Nothing else will start a server on this socket, so waiting is pointless.
-                    throw e;
-                }
-                why = e;
+    public void connect(Runnable onMissing) throws InterruptedException {
+        AtomicBoolean isMissing = new AtomicBoolean();
+        Runnable noteMissing = () -> {
+            if (!isMissing.getAndSet(true)) {
+                onMissing.run();
             }
-        }
-        if (!hasPrinted && limit > 0) {
-            hasPrinted = true;
-            printSearch(why, limit);
-        }
-        awaitServer(why, limit);
-    }
-
-    private void startServer(FlomException missing, int limitMillis) throws InterruptedException {
-        if (hasStarted) {
-            // Pause first, because the previous server may still be listening while it shuts down.
-            pause(limitMillis);
-        }
-        hasStarted = true;
-        new ServerStarter(settings, context).start(client, missing);
-    }
-
-    private void printSearch(FlomException why, int limitMillis) {
-        String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
-        String message = EscapedText.of(String.valueOf(why.getMessage()));
-        context.output()
-                .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; retrying for up to "
-                        + TimeWithUnit.of(limitMillis));
-    }
-
-    /** Retries until the client is connected. Throws the most recent failure if the time runs out. */
-    private void awaitServer(FlomException firstFailure, int limitMillis) throws InterruptedException {
-        FlomException failure = firstFailure;
-        while (leftOf(limitMillis) > 0) {
-            pause(limitMillis);
-            try {
-                client.connect();
-                return;
-            } catch (FlomException stillNone) {
-                if (!RetryPolicy.classify(stillNone).isWorthWaiting()) {
-                    throw stillNone;
-                }
-                failure = stillNone;
+        };
+        try {
+            remaining(why -> {
+                        noteMissing.run();
+                        onOutage(why);
+                    })
+                    .connect(client);
+        } catch (FlomException e) {
+            if (e instanceof ServerUnavailableException || FailureKind.of(e).isOutage()) {
+                noteMissing.run();
             }
+            startServerOrThrow(e);
         }
-        throw failure;
     }
 
-    /**
-     * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because
-     * a new server would not know the lock. It is unsafe if a server may exist: one has answered, or the network could
-     * not be asked. A temporary server that has answered is no obstacle, because it may have exited since, and a new
-     * one first checks that it is alone.
-     */
-    private boolean mayStartServer(FlomException why) {
-        return settings.daemonLifespanMillis != 0
-                && settings.clientToken() == null
-                && contact != null
-                && !contact.hasDiscoveredPermanentServer()
-                && RetryPolicy.classify(why) == RetryPolicy.Failure.NO_SERVER;
+    /** Acquires a lock. A temporary server may have exited since the client connected, and is then started again. */
+    public HeldLock acquire(LockRequest request) throws InterruptedException {
+        try {
+            return remaining().acquire(client, request, true);
+        } catch (ServerUnavailableException e) {
+            startServerOrThrow(e);
+            return remaining().acquire(client, withTimeLeft(request), true);
+        }
     }
 
-    private int limitMillis() {
+    /** Returns the request with what remains of {@code -o}. The start of a server does not count. */
+    public LockRequest withTimeLeft(LockRequest request) {
+        long timeout = settings.resourceTimeoutMillis;
+        if (timeout < 0) {
+            return request.waitingForever();
+        }
+        return request.waitingAtMost(Duration.ofMillis(timeout == 0 ? 0 : Math.max(1, leftOf(timeout))));
+    }
+
+    /** Returns the rest of the command's wait for a server. */
+    public ServerWait remaining() {
+        return remaining(this::onOutage);
+    }
+
+    private ServerWait remaining(Consumer<FlomException> listener) {
+        // One attempt gets enough time to succeed, however short -o is.
+        long discovery = client.settings().server() instanceof ServerAddress.Multicast
+                ? (long) settings.discoveryAttempts * settings.discoveryTimeoutMillis
+                : 0;
+        long shortest = discovery + client.settings().nodeTimeout().toMillis();
+        return ServerWait.of(
+                Duration.ofMillis(leftOf(searchMillis())),
+                Duration.ofMillis(Math.max(shortest, leftOf(answerMillis()))),
+                Duration.ofMillis(settings.reconnectTimeoutMillis),
+                listener);
+    }
+
+    /** Returns how long the command waits for a server to appear. */
+    private long searchMillis() {
         // Nothing restarts a server that flom itself started on a Unix domain socket. An action that cannot start a new
         // server therefore does not wait for one.
         boolean isOwnServer =
                 settings.socketName != null && settings.daemonLifespanMillis != 0 && !settings.action.acquiresLock();
-        if (!settings.retriesConnection || isOwnServer) {
+        boolean waitsWithoutQueue = settings.action.acquiresLock()
+                && !mayRunUnlocked()
+                && (settings.keepMillis > 0 || settings.hasReconnectTimeout);
+        if (!settings.retriesConnection || isOwnServer || (settings.resourceTimeoutMillis == 0 && !waitsWithoutQueue)) {
             return 0;
         }
-        return RetryPolicy.searchMillis(settings.reconnectTimeoutMillis, settings.resourceTimeoutMillis);
+        return withinRequest(settings.reconnectTimeoutMillis);
     }
 
-    private void pause(int limitMillis) throws InterruptedException {
-        Thread.sleep(Math.min(PAUSE_MILLIS, leftOf(limitMillis)));
+    /** Returns how long the command waits for a server that is silent or not ready. */
+    private long answerMillis() {
+        long election = withinRequest(client.settings().tryTimeout().toMillis());
+        return mayRunUnlocked() ? election : Math.max(election, searchMillis());
     }
 
-    private int leftOf(int limitMillis) {
-        long elapsed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        return (int) Math.max(0, limitMillis - elapsed);
+    /** Applies {@code -o}. A call that does not queue must arrive while another host's keep time still stops it. */
+    private long withinRequest(long millis) {
+        if (settings.resourceTimeoutMillis > 0) {
+            return Math.min(millis, settings.resourceTimeoutMillis);
+        }
+        boolean runsOnce = settings.resourceTimeoutMillis == 0 && settings.keepMillis > 0;
+        return runsOnce ? Math.min(millis, settings.keepMillis / 2) : millis;
     }
 
-    /** Returns the remaining time of {@code -o} in milliseconds; negative if there is no limit. */
-    public int leftMillis() {
-        int timeout = settings.resourceTimeoutMillis;
-        return timeout <= 0 || !hasPrinted ? timeout : Math.max(1, leftOf(timeout));
+    private boolean mayRunUnlocked() {
+        return settings.withoutServer == CommandSettings.WithoutServer.RUN;
+    }
+
+    private long leftOf(long limitMillis) {
+        long elapsed = hasWaited ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) : 0;
+        return Math.max(0, limitMillis - elapsed);
+    }
+
+    private void onOutage(FlomException why) {
+        try {
+            startServerOrThrow(why);
+        } catch (FlomException missing) {
+            if (hasStartFailed && settings.socketName != null) {
+                // Nothing else will start a server on this socket, so waiting is pointless.
+                throw missing;
+            }
+            if (!hasPrinted && searchMillis() > 0 && isWorthMentioning(why)) {
+                hasPrinted = true;
+                printSearch(missing);
+            }
+            hasWaited = true;
+        }
+    }
+
+    /** Under cron, every message becomes a mail. A slow server or an election is not worth one, nor is a quiet job. */
+    private boolean isWorthMentioning(FlomException why) {
+        ServerAddress address = client.settings().server();
+        boolean hasNodes = address instanceof ServerAddress.Cluster || address instanceof ServerAddress.Multicast;
+        FailureKind kind = FailureKind.of(why);
+        return kind != FailureKind.SILENT
+                && !(kind == FailureKind.TURNED_AWAY && hasNodes)
+                && !(settings.resourceTimeoutMillis == 0 && settings.line.has(Options.QUIET));
+    }
+
+    private void printSearch(FlomException why) {
+        String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
+        String message = EscapedText.of(String.valueOf(why.getMessage()));
+        context.output()
+                .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; retrying for up to "
+                        + TimeWithUnit.of(searchMillis()));
+    }
+
+    private void startServerOrThrow(FlomException missing) {
+        if (!mayStartServer(missing)) {
+            throw missing;
+        }
+        hasStartFailed = true;
+        new ServerStarter(settings, context).start(client, missing);
+        hasStartFailed = false;
+    }
+
+    /**
+     * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because
+     * a new server would not know the lock. It is unsafe if a server may exist: one has answered or has been waited
+     * for, or the network could not be asked. A temporary server that has answered is no obstacle, because it may have
+     * exited since, and a new one first checks that it is alone.
+     */
+    private boolean mayStartServer(FlomException why) {
+        return settings.daemonLifespanMillis != 0
+                && !hasStartFailed
+                && !hasWaited
+                && settings.clientToken() == null
+                && contact != null
+                && !contact.hasDiscoveredPermanentServer()
+                && why instanceof ServerUnavailableException;
     }
 }

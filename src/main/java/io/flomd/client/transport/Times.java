@@ -10,6 +10,9 @@ public final class Times {
      */
     public static final long MAX_NANOS = Long.MAX_VALUE / 2;
 
+    /** A moment that never comes. */
+    public static final long NEVER = Long.MAX_VALUE;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final Duration ONE_MILLI = Duration.ofMillis(1);
 
@@ -43,5 +46,14 @@ public final class Times {
 
     public static long nanosOfMillis(long millis) {
         return nanos(Duration.ofMillis(millis));
+    }
+
+    /** Returns the earlier of two moments, each of which may be {@link #NEVER}. */
+    public static long earlier(long one, long other) {
+        return other == NEVER || hasPassed(one, other) ? one : other;
+    }
+
+    public static boolean hasPassed(long momentNanos, long nowNanos) {
+        return momentNanos != NEVER && nowNanos - momentNanos >= 0;
     }
 }

@@ -115,7 +115,7 @@ class ServerSearchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-d 0", "-o 0 --reconnect-timeout=2m", "-o 0"})
+    @ValueSource(strings = {"-d 0", "-d 0 -o 0 --keep=1h", "-o 0 --keep=1h --reconnect-timeout=0", "-o 0"})
     void failsImmediatelyWhenWaitingForServerIsDisabled(String options) throws Exception {
         String[] words = ("-a 127.0.0.1 -p " + FreePorts.one() + " " + options + " -- true").split(" ");
         CommandRun run =

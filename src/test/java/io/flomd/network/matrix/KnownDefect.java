@@ -13,13 +13,7 @@ enum KnownDefect {
     /** A server does not announce its stop, so a holder gives up its lease as if it were cut off. */
     STOP_OUTLASTS_LEASES(Violation.LOST_LOCK),
     /** The default reconnect timeout is shorter than a reboot. */
-    REBOOT_OUTLASTS_RECONNECT_TIMEOUT(Violation.WAITER_FAILED),
-    /** A new request of the Java client fails at once if its only server is down, although it may wait for its lock. */
-    JAVA_REQUEST_WAITS_FOR_NO_SERVER(Violation.WAITER_FAILED),
-    /** A new request of the Python or Node client waits for a server only for its timeout of 10 seconds. */
-    HTTP_REQUEST_WAITS_BRIEFLY_FOR_SERVER(Violation.WAITER_FAILED),
-    /** With {@code -o 0}, flom does not wait for its only server, so no host runs the job. */
-    CRONTAB_LINE_WAITS_FOR_NO_SERVER(Violation.SKIPPED);
+    REBOOT_OUTLASTS_RECONNECT_TIMEOUT(Violation.WAITER_FAILED);
 
     final Violation violation;
 
@@ -43,20 +37,12 @@ enum KnownDefect {
     private boolean affects(Cell cell, Client client) {
         Fault fault = cell.fault();
         boolean starts = cell.moment() == Moment.STARTING;
-        boolean findsNoServer = starts && (fault.isPlanned() || fault == Fault.DISK_FILLS);
         return switch (this) {
             case STOP_ENDS_CONNECTIONS -> fault.isPlanned() && !starts && !client.hasLease();
             case STOP_OUTLASTS_LEASES ->
                 fault.isPlanned() && !fault.isShortOutage() && cell.moment() == Moment.HOLDING && client.hasLease();
             case REBOOT_OUTLASTS_RECONNECT_TIMEOUT ->
-                fault == Fault.REBOOT
-                        && client != Client.CRONTAB
-                        && !client.usesHttp()
-                        && !JAVA_REQUEST_WAITS_FOR_NO_SERVER.affects(cell, client);
-            case JAVA_REQUEST_WAITS_FOR_NO_SERVER ->
-                findsNoServer && (client == Client.JAVA || client == Client.SPRING);
-            case HTTP_REQUEST_WAITS_BRIEFLY_FOR_SERVER -> findsNoServer && !fault.isShortOutage() && client.usesHttp();
-            case CRONTAB_LINE_WAITS_FOR_NO_SERVER -> findsNoServer && client == Client.CRONTAB;
+                fault == Fault.REBOOT && (starts || client != Client.CRONTAB) && !client.usesHttp();
         };
     }
 }

@@ -10,4 +10,8 @@ public final class Client {
     public @Nullable Engine engine;
     public @Nullable LockTable table;
     public @Nullable Channel channel;
+
+    static long now() {
+        return System.nanoTime();
+    }
 }

@@ -1,0 +1,195 @@
+package io.flomd.client;
+
+import io.flomd.client.Failover.Round;
+import io.flomd.client.transport.Times;
+import io.flomd.wire.ReturnCode;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the {@link Failover} that decides when one call gives up, and with which exception.
+ *
+ * <pre>
+ * After a failed round                                   the call continues for
+ * ------------------------------------------------------ --------------------------------------
+ * A server had queued the request.                       the reconnect time, from that failure
+ * The request or the settings were refused.              no time
+ * A server was silent, or one of several was not ready.  the search time or the answer time
+ * Any other failure.                                     the search time
+ * </pre>
+ *
+ * <p>The request's own timeout always applies. The class has no clock, threads or sockets. Not thread-safe.
+ */
+final class Patience {
+    /**
+     * The reconnect time restarts only after the request has been queued this long. Otherwise a server in a crash loop
+     * would keep the request retrying forever.
+     */
+    static final long MIN_QUEUED_NANOS = 1_000_000_000;
+
+    /**
+     * The limits of a call, in nanoseconds.
+     *
+     * @param search how long it waits for a server to appear
+     * @param answer how long it waits for a server that is silent or not ready
+     * @param reconnect how long it waits for a server after its queue was lost
+     */
+    record Limits(long search, long answer, long reconnect) {
+        /** The limits of a call that tries each address once. */
+        static Limits ofOneRound(Duration answer) {
+            return new Limits(-1, Times.nanos(answer), 0);
+        }
+
+        /** A request that may wait for its lock also waits for a server. */
+        static Limits of(LockRequest request, ClientSettings settings) {
+            long reconnect = Times.nanos(settings.reconnectTimeout());
+            long answer = Times.nanos(settings.answerLimit(request));
+            long search = request.mayWait() ? reconnect : 0;
+            return settings.hasShortAnswerTimeout()
+                    ? new Limits(Math.min(search, answer), answer, reconnect)
+                    : new Limits(search, Math.max(search, answer), reconnect);
+        }
+    }
+
+    private final Limits limits;
+    private final @Nullable LockRequest request;
+    private final long nodeNanos;
+    /** When the request times out, or {@link Times#NEVER}. */
+    final long deadlineNanos;
+
+    /** When the current wait for a server began. */
+    private long sinceNanos;
+
+    private boolean isQueued;
+    private long queuedNanos;
+    /** Whether a server exists that may yet answer. */
+    private boolean expectsAnswer;
+
+    private @Nullable FlomException queueLoss;
+    private @Nullable FlomException latest;
+
+    /**
+     * Begins a call.
+     *
+     * @param request null if the call acquires no lock
+     * @param startNanos the moment from which the request's timeout is measured
+     */
+    Patience(Limits limits, @Nullable LockRequest request, ClientSettings settings, long startNanos, long nowNanos) {
+        Long deadline = request == null ? null : request.deadlineNanos(startNanos);
+        this.limits = limits;
+        this.request = request;
+        this.nodeNanos = Times.nanos(settings.nodeTimeout());
+        this.deadlineNanos = deadline == null ? Times.NEVER : deadline;
+        this.sinceNanos = request != null && request.mayWait() ? nowNanos : startNanos;
+    }
+
+    boolean isQueued() {
+        return isQueued;
+    }
+
+    /** Whether any server has queued the request so far. */
+    boolean wasQueued() {
+        return isQueued || queueLoss != null;
+    }
+
+    /** Whether the call continues if nothing accepts its connection. */
+    boolean searches() {
+        return queueLoss != null || limits.search > 0;
+    }
+
+    /** Returns when the call fails even if an attempt is still under way, or {@link Times#NEVER}. */
+    long endNanos() {
+        if (isQueued) {
+            return deadlineNanos;
+        } else if (queueLoss != null) {
+            return Times.earlier(deadlineNanos, sinceNanos + Math.max(limits.reconnect, nodeNanos));
+        }
+        long limit = isOnlySilence() ? limits.answer : Math.max(limits.search, limits.answer);
+        long floor = sinceNanos + Failover.MIN_ATTEMPT_NANOS;
+        return Times.earlier(Times.hasPassed(deadlineNanos, floor) ? floor : deadlineNanos, sinceNanos + limit);
+    }
+
+    private boolean isOnlySilence() {
+        return latest == null || FailureKind.of(latest) == FailureKind.SILENT;
+    }
+
+    void onQueued(long nowNanos) {
+        if (!isQueued) {
+            isQueued = true;
+            queuedNanos = nowNanos;
+        }
+        latest = null;
+    }
+
+    /** Records that a connection has ended before its server answered the request. */
+    void onUnanswered() {
+        expectsAnswer = true;
+    }
+
+    /** Records that the server that has queued the request has failed. Does nothing if it is not queued. */
+    void onQueueLost(FlomException why, long nowNanos) {
+        if (isQueued) {
+            if (queueLoss == null || nowNanos - queuedNanos >= MIN_QUEUED_NANOS) {
+                sinceNanos = nowNanos;
+            }
+            isQueued = false;
+            queueLoss = why;
+        }
+    }
+
+    /** Whether the request has lost its queue, and has no time left to look for another server. */
+    boolean isReconnectOver(long nowNanos) {
+        return queueLoss != null && nowNanos - sinceNanos >= limits.reconnect;
+    }
+
+    /** Returns the pause before the next round, or a negative value if the call must {@linkplain #failure fail}. */
+    long onRound(Round round, long nowNanos) {
+        latest = round.failure();
+        FailureKind kind = FailureKind.of(round.failure());
+        expectsAnswer |= kind == FailureKind.SILENT || (kind == FailureKind.TURNED_AWAY && round.hasOtherServers());
+        long until = endNanos();
+        if (isQueued) {
+            return round.pauseNanos();
+        } else if (queueLoss != null) {
+            until = Times.earlier(until, sinceNanos + limits.reconnect);
+        } else if (kind == FailureKind.REFUSED || limits.search < 0) {
+            return -1;
+        } else if (!expectsAnswer) {
+            until = Times.earlier(until, sinceNanos + limits.search);
+        }
+        return Times.hasPassed(until, nowNanos) ? -1 : Math.min(round.pauseNanos(), until - nowNanos);
+    }
+
+    /** Returns why the most recent round has failed, or null if none has since the last answer. */
+    @Nullable
+    FlomException outage() {
+        return latest;
+    }
+
+    /** Creates the exception of a call that has given up at this time. */
+    FlomException failure(long nowNanos) {
+        String subject = request == null ? "" : "resource '" + request.resource() + "': ";
+        String state = latest == null ? "no server answered" : String.valueOf(latest.getMessage());
+        state = state.startsWith(subject) ? state.substring(subject.length()) : state;
+        if (request != null && Times.hasPassed(deadlineNanos, nowNanos) && (wasQueued() || isOnlySilence())) {
+            // A server that is slower than a very short timeout has not failed.
+            boolean isOutage = !wasQueued() && nowNanos - sinceNanos >= nodeNanos;
+            return (isOutage ? FailureKind.SILENT : FailureKind.REFUSED).mark(Refusals.timeout(request, state));
+        } else if (queueLoss != null) {
+            String message = subject + queueLoss.getMessage() + ", and no server accepted the request again within "
+                    + millis(limits.reconnect) + " ms";
+            return FailureKind.TURNED_AWAY.mark(
+                    queueLoss instanceof ServerUnavailableException
+                            ? new ServerUnavailableException(message, latest)
+                            : new FlomException(queueLoss.code(), message, latest));
+        } else if (latest != null && (latest.code() != ReturnCode.NETWORK_TIMEOUT || limits.search < 0)) {
+            return latest.copy();
+        }
+        return new FlomException(
+                ReturnCode.NETWORK_TIMEOUT, subject + state + " within " + millis(limits.answer) + " ms");
+    }
+
+    private static long millis(long nanos) {
+        return Times.millis(Duration.ofNanos(nanos));
+    }
+}

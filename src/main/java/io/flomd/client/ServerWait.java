@@ -1,0 +1,61 @@
+package io.flomd.client;
+
+import io.flomd.client.transport.Times;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Makes calls that wait for a server for another time than the client's settings say.
+ *
+ * <p><b>Internal:</b> public only for the {@code flom} command and the Spring Boot starter.
+ */
+public final class ServerWait {
+    final Patience.Limits limits;
+    final Consumer<FlomException> onOutage;
+
+    private ServerWait(Patience.Limits limits, Consumer<FlomException> onOutage) {
+        this.limits = limits;
+        this.onOutage = onOutage;
+    }
+
+    /**
+     * Waits for a limited time.
+     *
+     * @param search how long to wait for a server to appear
+     * @param answer how long to wait for a server that is silent or not ready
+     * @param reconnect how long to wait after the failure of a server that had queued the request
+     * @param onOutage is called on the caller's thread after each failed round, until a server has queued the request
+     */
+    public static ServerWait of(
+            Duration search, Duration answer, Duration reconnect, Consumer<FlomException> onOutage) {
+        return new ServerWait(
+                new Patience.Limits(Times.nanos(search), Times.nanos(answer), Times.nanos(reconnect)), onOutage);
+    }
+
+    /** Waits without a limit. */
+    public static ServerWait forever(Consumer<FlomException> onOutage) {
+        return new ServerWait(new Patience.Limits(Times.MAX_NANOS, Times.MAX_NANOS, Times.MAX_NANOS), onOutage);
+    }
+
+    /** Like {@link FlomClient#acquire} or {@link FlomClient#acquireUninterruptibly}. */
+    public HeldLock acquire(FlomClient client, LockRequest request, boolean interruptible) throws InterruptedException {
+        if (interruptible) {
+            FlomClient.requireNoInterrupt(request);
+        }
+        return client.router.acquire(request, call(client, interruptible));
+    }
+
+    /** Like {@link FlomClient#connect}. */
+    public void connect(FlomClient client) throws InterruptedException {
+        client.connect(call(client, true));
+    }
+
+    /** Like {@link FlomClient#extend}, or like {@link FlomClient#release} if the time is zero. */
+    public boolean changeLease(FlomClient client, String key, Duration time) throws InterruptedException {
+        return client.changeLease(key, time, call(client, true));
+    }
+
+    private Call call(FlomClient client, boolean interruptible) {
+        return Call.begin(client.settings(), interruptible).waiting(this);
+    }
+}

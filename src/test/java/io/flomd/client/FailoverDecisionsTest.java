@@ -1,0 +1,152 @@
+package io.flomd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.client.Failover.Round;
+import io.flomd.client.LockNotAcquiredException.Reason;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.wire.ReturnCode;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the decisions of {@link Failover} and {@link Patience} with a simulated clock. */
+class FailoverDecisionsTest {
+    private static final LockRequest REQUEST = LockRequest.of("r");
+    private static final long SECOND = 1_000_000_000;
+    private static final FlomException CLOSED = new ServerUnavailableException(ReturnCode.RECV_ERROR, "closed", null);
+    private static final FlomException GONE = new ServerUnavailableException("no server", null);
+    private static final Map<String, FlomException> FAILURES =
+            Map.of("gone", GONE, "closed", CLOSED, "silent", Refusals.silence("a"), "refused", Refusals.noLeases("a"));
+
+    private final ClientSettings.Builder settings =
+            ClientSettings.builder(new ServerAddress.Tcp("x", 1)).reconnectTimeout(Duration.ofSeconds(60));
+    private final Failover failover = new Failover(settings.build());
+    private final Failover.Search search = failover.searchForCall();
+
+    private Patience patience(long waitMillis) {
+        LockRequest request = waitMillis < 0 ? REQUEST : REQUEST.waitingAtMost(Duration.ofMillis(waitMillis));
+        return new Patience(Patience.Limits.of(request, settings.build()), request, settings.build(), 0, 0);
+    }
+
+    /** Lets every round fail at once, and returns when the call gives up. */
+    private static long giveUpNanos(Patience patience, FlomException why, boolean hasOthers, long startNanos) {
+        Round round = new Round(why, hasOthers, Failover.MAX_PAUSE_NANOS);
+        long now = startNanos;
+        for (long pause = patience.onRound(round, now); pause >= 0; pause = patience.onRound(round, now)) {
+            now += pause;
+        }
+        return now;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-1, gone, false, 60000, NO_SERVER",
+        "-1, closed, false, 60000, TURNED_AWAY",
+        "-1, silent, true, 60000, SILENT",
+        "-1, refused, true, 0, REFUSED",
+        "90000, gone, false, 60000, NO_SERVER",
+        "4500, gone, false, 4500, NO_SERVER",
+        "4500, silent, false, 4500, SILENT",
+        "500, silent, false, 500, REFUSED",
+        "0, gone, true, 0, NO_SERVER",
+        "0, closed, false, 0, TURNED_AWAY",
+        "0, closed, true, 5000, TURNED_AWAY",
+        "0, silent, false, 5000, SILENT"
+    })
+    void newRequestWaitsForServer(long wait, String failure, boolean hasOthers, long millis, FailureKind reported) {
+        Patience patience = patience(wait);
+        long end = giveUpNanos(patience, FAILURES.get(failure), hasOthers, 0);
+        assertThat(end).isEqualTo(millis * 1_000_000);
+        assertThat(FailureKind.of(patience.failure(end))).isEqualTo(reported);
+    }
+
+    @Test
+    void shortAnswerTimeoutLimitsWaitForServer() {
+        settings.answerTimeout(Duration.ofSeconds(2));
+        assertThat(giveUpNanos(patience(-1), GONE, false, 0)).isEqualTo(2 * SECOND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, -1, 30000", "3, -1, 3000", "1, 0, 5000", "2, 0, 2500", "3, 900, 300", "3, 749, 250", "1, 10, 250"})
+    void dividesRequestTimeoutAmongServers(int addresses, long wait, long millis) {
+        assertThat(search.answerNanos(addresses, patience(wait).endNanos())).isEqualTo(millis * 1_000_000);
+    }
+
+    @Test
+    void waitsTwiceAsLongAfterAllServersWereSilent() {
+        assertThat(search.onFailure("a", 2, Refusals.silence("a"))).isNull();
+        assertThat(search.nextAttempt(SECOND, true).skipped()).containsExactly("a");
+        assertThat(search.onFailure("b", 2, Refusals.silence("b"))).isNotNull();
+        assertThat(search.nextAttempt(SECOND, true).skipped()).isEmpty();
+        assertThat(search.answerNanos(2, 60 * SECOND)).isEqualTo(6 * SECOND);
+    }
+
+    @Test
+    void hugeTimeoutsDoNotOverflow() {
+        Duration endless = Duration.ofSeconds(Long.MAX_VALUE);
+        settings.answerTimeout(endless).nodeTimeout(endless).reconnectTimeout(endless);
+        Failover.Search patient = new Failover(settings.build()).searchForCall();
+        for (int round = 0; round < 70; round++) {
+            assertThat(patient.answerNanos(2, patience(-1).endNanos())).isGreaterThan(1_000_000 * SECOND);
+            assertThat(patient.onFailure("a", 1, Refusals.silence("a")).pauseNanos())
+                    .isBetween(Failover.FIRST_PAUSE_NANOS, Failover.MAX_PAUSE_NANOS);
+        }
+    }
+
+    @Test
+    void requestTimeoutAppliesWhileReconnecting() {
+        Patience patience = patience(5_000);
+        patience.onQueued(0);
+        patience.onQueueLost(CLOSED, SECOND);
+        assertThat(giveUpNanos(patience, GONE, false, SECOND)).isEqualTo(5 * SECOND);
+        assertThat(patience.failure(5 * SECOND))
+                .isInstanceOfSatisfying(
+                        LockNotAcquiredException.class,
+                        e -> assertThat(e.isConflict()).isFalse());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 110", "1, 60"})
+    void restartsReconnectTimeoutUnlessServerIsInCrashLoop(long missingNanos, long seconds) {
+        Patience patience = patience(-1);
+        patience.onQueued(0);
+        patience.onQueueLost(CLOSED, 0);
+        patience.onQueued(50 * SECOND - Patience.MIN_QUEUED_NANOS + missingNanos);
+        patience.onQueueLost(CLOSED, 50 * SECOND);
+        assertThat(giveUpNanos(patience, GONE, false, 50 * SECOND)).isEqualTo(seconds * SECOND);
+    }
+
+    @Test
+    void forgetsOldestOfTooManySilentServers() {
+        for (int i = 0; i <= Failover.MAX_SILENT_SERVERS; i++) {
+            search.onFailure("s" + i, 1, Refusals.silence("s" + i));
+        }
+        assertThat(search.nextAttempt(SECOND, true).lastResort())
+                .hasSize(Failover.MAX_SILENT_SERVERS)
+                .doesNotContain("s0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20})
+    void recognizesOwnLockByProcessAndReason(int length) {
+        String reason = "new disks ".repeat(length);
+        LockRequest request = REQUEST.withReason(reason);
+        SessionInfo own =
+                new SessionInfo("tcp", "", null, null, settings.build().process(), 0);
+        SessionInfo other = own.identifiedAs(null, "anna@web1 backup.sh[4711]");
+        assertThat(isOwn(own.withReason(reason), request.notWaiting())).isTrue();
+        assertThat(isOwn(own.withReason(reason), request)).isFalse();
+        assertThat(isOwn(other.withReason(reason), request.notWaiting())).isFalse();
+    }
+
+    private boolean isOwn(SessionInfo holder, LockRequest request) {
+        return LockAcquirer.namesRequestAsHolder(
+                new LockNotAcquiredException(Reason.BUSY, "r", "busy", holder.displayName()),
+                request,
+                settings.build());
+    }
+}

@@ -1,0 +1,239 @@
+package io.flomd.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.flomd.FlomApplication;
+import io.flomd.cli.CommandRun;
+import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomClient;
+import io.flomd.client.ServerAddress;
+import io.flomd.client.ServerUnavailableException;
+import io.flomd.spring.FlomLockRegistry;
+import io.flomd.testing.FreePorts;
+import io.flomd.testing.SystemRequirements;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Checks the table "Waiting for a server" of guarantees.md for every client. All calls begin while no server runs. The
+ * server starts only when those with a short limit have failed, and all others must then get their locks.
+ */
+class ServerWaitIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final int SHORT = 2;
+    private static final int LONG = 3_600;
+    /** Longer than the 10 seconds for which Python and Node always try. */
+    private static final int MEDIUM = 12;
+
+    private final int port = FreePorts.one();
+    private final int httpPort = FreePorts.one();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Future<?>> failing = new ArrayList<>();
+    private final List<Future<?>> succeeding = new ArrayList<>();
+
+    @TempDir
+    Path dir;
+
+    private interface Caller {
+        /**
+         * Returns whether the call got its lock, and false if it reported an outage. Any other result fails the test.
+         *
+         * @param own the call's own time, in seconds
+         * @param reconnect the reconnect timeout, in seconds; {@link #LONG} stands for the default
+         */
+        boolean call(int own, int reconnect) throws Exception;
+    }
+
+    private interface JavaCall {
+        boolean call(FlomClient client, int own) throws InterruptedException;
+    }
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+    }
+
+    @Test
+    void everyClientWaitsAsLongAsTheManualSays() throws Exception {
+        SystemRequirements.requirePrograms("python3", "node");
+        String page = Files.readString(Path.of("src/docs/guarantees.md"));
+        List<String> rows = page.substring(page.indexOf("| Client | Call | Waits for a server |"))
+                .lines()
+                .skip(2)
+                .takeWhile(line -> line.startsWith("|"))
+                .toList();
+        assertThat(rows).hasSizeGreaterThan(10);
+        for (String row : rows) {
+            String[] cells = row.replace("`", "").split(" *\\| *", -1);
+            callers(cells[1], cells[2]).forEach(caller -> expect(row, cells[3], caller));
+        }
+        for (Future<?> call : failing) {
+            call.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        }
+        try (ConfigurableApplicationContext server = SpringApplication.run(
+                FlomApplication.class,
+                "--flom.daemon.unicast-port=" + port,
+                "--server.port=" + httpPort,
+                "--flom.discovery.enabled=false")) {
+            for (Future<?> call : succeeding) {
+                call.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            }
+            assertThat(server.isActive()).isTrue();
+        }
+    }
+
+    private void expect(String row, String wait, Caller caller) {
+        switch (wait) {
+            case "no" -> fails(row, caller, LONG, LONG, 0);
+            case "the reconnect timeout" -> fails(row, caller, LONG, SHORT, SHORT);
+            case "its own timeout" -> fails(row, caller, SHORT, LONG, SHORT);
+            case "its own timeout, but at least 10 s" -> fails(row, caller, MEDIUM, LONG, MEDIUM);
+            case "half the keep time" -> fails(row, caller, 2 * SHORT, LONG, SHORT);
+            default -> assertThat(wait).isEqualTo("without limit");
+        }
+        if (!wait.equals("no")) {
+            int reconnect = wait.equals("without limit") ? SHORT : LONG;
+            succeeding.add(threads.submit(
+                    () -> assertThat(caller.call(LONG, reconnect)).as(row).isTrue()));
+        }
+    }
+
+    private void fails(String row, Caller caller, int own, int reconnect, int afterSeconds) {
+        failing.add(threads.submit(() -> {
+            long start = System.nanoTime();
+            assertThat(caller.call(own, reconnect)).as(row).isFalse();
+            return assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .as(row)
+                    .isGreaterThanOrEqualTo(Duration.ofSeconds(afterSeconds));
+        }));
+    }
+
+    private List<Caller> callers(String client, String call) {
+        if (client.equals("flom")) {
+            String options = call.replaceFirst("without .*", "").replace("timeout=TIME", "timeout=1h");
+            return List.of(flom(options), flom(options + " --lease"));
+        }
+        return switch (call) {
+            case "acquire, lock()" -> java((flom, own) -> lock(flom.lock(name())));
+            case "waitingAtMost, tryLock(time)" ->
+                java((flom, own) -> flom.lock(name()).tryLock(own, TimeUnit.SECONDS));
+            case "notWaiting, tryLock()" ->
+                java((flom, own) -> flom.lock(name()).tryLock());
+            case "LockRegistry's lock()" -> java((flom, own) -> lock(registryLock(flom)));
+            case "any other call with a wait time" ->
+                java((flom, own) -> registryLock(flom).tryLock(own, TimeUnit.SECONDS));
+            case "a call that does not wait, and the health check" ->
+                java((flom, own) -> {
+                    assertThatThrownBy(flom::connect).isInstanceOf(ServerUnavailableException.class);
+                    return registryLock(flom).tryLock();
+                });
+            case "without a wait time" -> List.of(python(false), node(false));
+            case "with a wait time" -> List.of(python(true), node(true));
+            default -> throw new AssertionError("no test for the call " + call);
+        };
+    }
+
+    private Caller flom(String options) {
+        return (own, reconnect) -> {
+            String line = "-a 127.0.0.1 -p " + port + " -r " + name() + " " + options.replace("TIME", own + "s")
+                    + (reconnect == LONG ? "" : " --reconnect-timeout=" + reconnect + "s") + " -- true";
+            CommandRun run =
+                    CommandRun.in(dir, Map.of("FLOMD_JAR", dir.resolve("none").toString()), line.split(" +"));
+            assertThat(run.exitStatus()).as(run.err()).isIn(0, 99);
+            return run.exitStatus() == 0 && !run.err().contains("without a lock");
+        };
+    }
+
+    private List<Caller> java(JavaCall call) {
+        return List.of(java(call, null), java(call, Duration.ofSeconds(30)));
+    }
+
+    private Caller java(JavaCall call, @Nullable Duration lease) {
+        return (own, reconnect) -> {
+            ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
+                    .lease(lease);
+            if (reconnect != LONG) {
+                settings.reconnectTimeout(Duration.ofSeconds(reconnect));
+            }
+            try (FlomClient client = new FlomClient(settings.build())) {
+                assertThat(call.call(client, own))
+                        .as("a free lock is never busy")
+                        .isTrue();
+                return true;
+            } catch (ServerUnavailableException outage) {
+                return false;
+            }
+        };
+    }
+
+    private static boolean lock(Lock lock) {
+        lock.lock();
+        lock.unlock();
+        return true;
+    }
+
+    private static Lock registryLock(FlomClient client) {
+        return new FlomLockRegistry(client, "waits").obtain(name());
+    }
+
+    private Caller python(boolean hasWait) {
+        return (own, reconnect) -> run(
+                "python3",
+                "-Bc",
+                "import flomd\nwith flomd.Client(%s).lock('%s'%s): pass"
+                        .formatted(
+                                reconnect == LONG ? "" : "timeout=" + reconnect,
+                                name(),
+                                hasWait ? ", wait=" + own : ""));
+    }
+
+    private Caller node(boolean hasWait) {
+        return (own, reconnect) -> run(
+                "node",
+                "-e",
+                "new (require('./src/clients/node/src').Client)(undefined, {%s}).withLock('%s', {%s}, () => {})"
+                        .formatted(
+                                reconnect == LONG ? "" : "timeoutMs: " + reconnect * 1_000,
+                                name(),
+                                hasWait ? "waitMs: " + own * 1_000 : ""));
+    }
+
+    private boolean run(String... command) throws IOException, InterruptedException {
+        Path output = Files.createTempFile(dir, "", "");
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().put("FLOM_URL", "http://127.0.0.1:" + httpPort);
+        builder.environment().put("PYTHONPATH", "src/clients/python/src");
+        Process process = builder.start();
+        try {
+            if (process.waitFor() != 0) {
+                assertThat(output).content().contains("UnavailableError");
+            }
+            return process.exitValue() == 0;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static String name() {
+        return "/" + UUID.randomUUID();
+    }
+}

@@ -1,0 +1,154 @@
+package io.flomd.simulation;
+
+import io.flomd.client.PlayedSession;
+import io.flomd.client.PlayedSession.Socket;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The host of a simulated Java client: its clock, and a network that can hold back, delay and lose its traffic. */
+final class ClientHost implements PlayedSession.Host {
+    final NodeTime time;
+    /** How much later than usual each answer arrives. */
+    long answerDelayMicros;
+
+    private final Scheduler scheduler;
+    private final Random random;
+    private final ClientSimulation world;
+    private final List<Wire> wires = new ArrayList<>();
+    private boolean isCutOff;
+    private int connections;
+
+    ClientHost(Scheduler scheduler, Random random, ClientSimulation world) {
+        this.scheduler = scheduler;
+        this.random = random;
+        this.world = world;
+        this.time = new NodeTime(scheduler, random);
+    }
+
+    @Override
+    public long nanos() {
+        return time.monotonicNanos();
+    }
+
+    @Override
+    public void after(long nanos, Runnable action) {
+        time.after(nanos / 1_000 + 1, action);
+    }
+
+    @Override
+    public List<String> addresses() {
+        return world.addresses();
+    }
+
+    @Override
+    public void connect(String address, long timeoutNanos, Socket peer, Consumer<@Nullable Socket> done) {
+        ClusterNode node = world.nodeAt(address, connections++);
+        if (isCutOff || node.time.isFrozen()) {
+            after(timeoutNanos, () -> done.accept(null));
+        } else {
+            time.arrive(random.nextInt(2_000), () -> done.accept(node.isRunning() ? new Wire(node, peer) : null));
+        }
+    }
+
+    boolean isHealthy() {
+        return !isCutOff && !time.isFrozen();
+    }
+
+    /** Allows no new connections, and holds back the traffic of the open ones. */
+    void cutOff() {
+        isCutOff = true;
+        strand();
+    }
+
+    /** Holds back one or both directions of each open connection, as a firewall that has forgotten it does. */
+    void strand() {
+        for (Wire wire : wires) {
+            int directions = random.nextInt(3);
+            wire.out.isShut |= directions != 0;
+            wire.in.isShut |= directions != 1;
+        }
+    }
+
+    /** Ends the fault. What was held back arrives late, even from a connection that the client has closed, or never. */
+    void heal() {
+        isCutOff = false;
+        for (Wire wire : List.copyOf(wires)) {
+            if ((wire.out.isShut || wire.in.isShut) && random.nextInt(4) == 0) {
+                wire.link.cut();
+            }
+            wire.out.open();
+            wire.in.open();
+        }
+        wires.removeIf(wire -> wire.isClosed);
+    }
+
+    private static final class Gate {
+        private final Queue<Runnable> held = new ArrayDeque<>();
+        boolean isShut;
+
+        void pass(Runnable traffic) {
+            held.add(traffic);
+            if (!isShut) {
+                open();
+            }
+        }
+
+        void open() {
+            isShut = false;
+            while (!held.isEmpty()) {
+                held.remove().run();
+            }
+        }
+    }
+
+    private final class Wire implements Socket, SimulatedLink.End {
+        final Gate out = new Gate();
+        final Gate in = new Gate();
+        final SimulatedLink link;
+        private final Socket client;
+        boolean isClosed;
+
+        Wire(ClusterNode node, Socket client) {
+            this.client = client;
+            this.link = new SimulatedLink(scheduler, random, this, opened -> {
+                SimulatedLink.End server = node.accept("client " + random.nextLong(), opened);
+                if (server == null) {
+                    opened.toClient().finish();
+                }
+                return server == null ? SimulatedLink.NOBODY : server;
+            });
+            wires.add(this);
+        }
+
+        @Override
+        public void write(byte[] bytes) {
+            out.pass(() -> link.toServer().send(bytes));
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+            out.pass(link.toServer()::finish);
+        }
+
+        @Override
+        public void onBytes(byte[] bytes) {
+            in.pass(() -> time.arrive(answerDelayMicros, () -> client.write(bytes)));
+        }
+
+        @Override
+        public void onFinished() {
+            in.pass(() -> time.arrive(answerDelayMicros, client::close));
+        }
+
+        @Override
+        public void onCut() {
+            onFinished();
+        }
+    }
+}

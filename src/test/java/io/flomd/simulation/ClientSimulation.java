@@ -1,0 +1,199 @@
+package io.flomd.simulation;
+
+import io.flomd.client.LockRequest;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the state machines of the Java client against real servers in virtual time: one persistent server, three nodes,
+ * or three nodes behind a load balancer. Messages are lost, late and repeated, processes pause, and servers restart.
+ */
+final class ClientSimulation implements LogWitness {
+    private static final long SECOND = 1_000_000;
+    private static final long BUSY_MICROS = 80 * SECOND;
+    private static final long END_MICROS = 3_000 * SECOND;
+    private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 1_000);
+
+    final List<SimulatedApplication.Outcome> outcomes = new ArrayList<>();
+
+    private final Scheduler scheduler = new Scheduler();
+    private final Random random;
+    private final ClusterNode[] nodes;
+    private final RaftNode[] logs;
+    private final RaftDisk[] disks;
+    private final RaftLinks links;
+    private final boolean isBalanced;
+    private final List<SimulatedApplication> applications = new ArrayList<>();
+
+    private int faults;
+    private boolean isOver;
+    private @Nullable String violation;
+
+    ClientSimulation(Random random) {
+        this.random = random;
+        int size = random.nextInt(3) == 0 ? 3 : 1;
+        isBalanced = size > 1 && random.nextBoolean();
+        NodeTime[] times = new NodeTime[size];
+        Arrays.setAll(times, node -> new NodeTime(scheduler, random));
+        links = new RaftLinks(random, times);
+        logs = new RaftNode[size];
+        disks = new RaftDisk[size];
+        nodes = new ClusterNode[size];
+        ClusterTruth unused = new ClusterTruth(LIMITS, peer -> {});
+        for (int node = 0; node < size; node++) {
+            disks[node] = new RaftDisk();
+            nodes[node] = new ClusterNode("n" + (node + 1), times[node], random, LIMITS, unused);
+            nodes[node].checkInterval = Duration.ZERO;
+            nodes[node].observer = this::onEffects;
+        }
+    }
+
+    ClientSimulation run() {
+        IntStream.range(0, nodes.length).forEach(this::start);
+        boolean isOnlySlow = random.nextInt(10) == 0;
+        for (int i = 0; i < 3; i++) {
+            SimulatedApplication application = new SimulatedApplication(scheduler, random, this);
+            application.host.answerDelayMicros = isOnlySlow ? random.nextLong(9 * SECOND) : 0;
+            applications.add(application);
+            random.longs(3, 0, BUSY_MICROS).forEach(at -> application.host.time.arrive(at, application::startJob));
+        }
+        random.longs(isOnlySlow ? 0 : 1 + random.nextInt(6), 0, BUSY_MICROS)
+                .forEach(at -> scheduler.after(at, this::strike));
+        observe();
+        while (!isOver && violation == null) {
+            scheduler.runNext();
+        }
+        if (violation != null) {
+            throw new AssertionError(violation);
+        }
+        return this;
+    }
+
+    /** Records a violation. It is not thrown here, because an engine would catch it. */
+    void fail(String what) {
+        violation = violation == null ? "at " + scheduler.nowMicros() / 1_000 + " ms, " + what : violation;
+    }
+
+    List<String> addresses() {
+        return isBalanced
+                ? List.of("balancer")
+                : Stream.of(nodes).map(node -> node.name).toList();
+    }
+
+    ClusterNode nodeAt(String address, int earlierConnections) {
+        return nodes[
+                isBalanced ? earlierConnections % nodes.length : addresses().indexOf(address)];
+    }
+
+    /**
+     * Returns how long a working server must be reachable for a renewal. An attempt that is under way can take 3
+     * seconds, and so can one at the dead node of a cluster. The simulated network needs up to 2 seconds.
+     */
+    long renewalMicros() {
+        return (nodes.length == 1 ? 5 : 8) * SECOND;
+    }
+
+    boolean isWorkingOn(LockRequest request) {
+        return applications.stream()
+                .flatMap(application -> application.jobs.stream())
+                .anyMatch(job -> job.isWorking() && job.request.resource().equals(request.resource()));
+    }
+
+    private void start(int node) {
+        logs[node] = new RaftNode(node, logs, nodes[node].time, links, random, this, disks[node], true);
+        nodes[node].start(logs[node]);
+    }
+
+    private void strike() {
+        SimulatedApplication victim = applications.get(random.nextInt(applications.size()));
+        int node = random.nextInt(nodes.length);
+        switch (random.nextInt(8)) {
+            case 0 -> fault(victim.host::cutOff, victim.host::heal);
+            case 1, 2 -> fault(victim.host::strand, victim.host::heal);
+            case 3 -> pause(victim);
+            case 4 -> fault(nodes[node].time::freeze, nodes[node].time::thaw);
+            case 5 -> fault(nodes[node]::cutOne, () -> {});
+            default -> {
+                if (nodes[node].isRunning()) {
+                    fault(() -> kill(node), () -> start(node));
+                }
+            }
+        }
+    }
+
+    private void pause(SimulatedApplication victim) {
+        NodeTime time = victim.host.time;
+        if (time.isFrozen()) {
+            return;
+        } else if (random.nextBoolean()) {
+            fault(time::freeze, time::thaw);
+        } else {
+            fault(time::sleep, () -> {
+                victim.session.wake();
+                time.thaw();
+            });
+        }
+    }
+
+    private void kill(int node) {
+        nodes[node].kill();
+        logs[node].close();
+    }
+
+    private void fault(Runnable begin, Runnable end) {
+        faults++;
+        begin.run();
+        applications.forEach(application -> application.observe(false));
+        scheduler.after(random.nextLong((random.nextBoolean() ? 10 : 70) * SECOND), () -> {
+            faults--;
+            applications.forEach(application -> application.observe(false));
+            end.run();
+        });
+    }
+
+    private void observe() {
+        Stream.of(nodes).forEach(ClusterNode::check);
+        long ready = Stream.of(nodes)
+                .filter(node -> node.isReady() && !node.time.isFrozen())
+                .count();
+        applications.forEach(application -> application.observe(ready > nodes.length / 2));
+        isOver = scheduler.nowMicros() > BUSY_MICROS && faults == 0 && isEverythingReleased();
+        if (scheduler.nowMicros() > END_MICROS) {
+            fail("a request or a lease has not ended: "
+                    + applications.stream().map(one -> one.jobs).toList());
+        }
+        scheduler.after(SECOND / 4, this::observe);
+    }
+
+    private boolean isEverythingReleased() {
+        return applications.stream().allMatch(one -> one.jobs.isEmpty() && one.session.isAtRest())
+                && Stream.of(nodes)
+                        .allMatch(
+                                node -> node.isReady() && node.engine().counts().leases() == 0);
+    }
+
+    private void onEffects(LockCommand command, List<LockEffect> effects) {
+        for (LockEffect effect : effects) {
+            if (effect instanceof LockEffect.SessionEnded ended
+                    && ended.session().isLease()) {
+                applications.forEach(application -> application.onSessionEnded(ended.session()));
+            }
+        }
+    }
+
+    @Override
+    public void onCommitted(long index, long term, byte[] entry) {}
+
+    @Override
+    public void onApplied(int node, long index) {}
+}

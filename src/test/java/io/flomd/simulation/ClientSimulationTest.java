@@ -1,0 +1,96 @@
+package io.flomd.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.testing.ChangedSource;
+import io.flomd.testing.ChangedSource.Change;
+import io.flomd.testing.Seeds;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs the {@link ClientSimulation}, and shows that it finds faults that are planted in the state machines. */
+class ClientSimulationTest {
+    private static final int RUNS = 300;
+    private static final String SOURCES = "src/main/java/io/flomd/";
+
+    enum Fault {
+        LEASE_COUNTED_FROM_THE_ANSWER("client/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
+        LEASE_ENDED_WHILE_HOLDERS_STOP("client/LeaseSession", "onSilence", "stopByNanos", "nowNanos", "that has ended"),
+        ONE_LONG_ATTEMPT("client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
+        LATE_ANSWERS_IGNORED("client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
+        NO_WAIT_FOR_A_SERVER("client/Patience", "of", "mayWait", "false", "has given up"),
+        REQUESTS_NOT_SENT_AGAIN("client/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
+
+        private final String type;
+        private final String declaration;
+        private final String used;
+        private final String replacement;
+        private final String violation;
+
+        Fault(String type, String declaration, String used, String replacement, String violation) {
+            this.type = type;
+            this.declaration = declaration;
+            this.used = used;
+            this.replacement = replacement;
+            this.violation = violation;
+        }
+    }
+
+    /** Maps a seed to its violation, or to an empty text. It is public for the class loader of the changed source. */
+    public static final class Run implements LongFunction<String> {
+        @Override
+        public String apply(long seed) {
+            try {
+                new ClientSimulation(new Random(seed * 0x9E3779B97F4A7C15L)).run();
+                return "";
+            } catch (AssertionError e) {
+                return String.valueOf(e.getMessage());
+            }
+        }
+    }
+
+    @Test
+    void clientsAreSafeKeepTheirLocksAndEndEveryRequest() {
+        Map<SimulatedApplication.Outcome, Integer> seen = new EnumMap<>(SimulatedApplication.Outcome.class);
+        Seeds.checkEach(
+                RUNS,
+                random -> new ClientSimulation(random).run().outcomes.forEach(one -> seen.merge(one, 1, Integer::sum)));
+        System.out.println("outcomes of the jobs: " + seen);
+        if (Long.getLong("seed") == null) {
+            assertThat(seen).containsOnlyKeys(SimulatedApplication.Outcome.values());
+        }
+    }
+
+    @Test
+    void sameSeedProducesSameOutcomes() {
+        assertThat(new ClientSimulation(new Random(7)).run().outcomes)
+                .isEqualTo(new ClientSimulation(new Random(7)).run().outcomes);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("slow")
+    @SuppressWarnings("unchecked") // the class is Run, from another class loader
+    void findsPlantedFault(Fault fault) throws ReflectiveOperationException {
+        Change change = new Change(SOURCES + fault.type + ".java", fault.declaration, fault.used, fault.replacement);
+        LongFunction<String> run = (LongFunction<String>) new ChangedSource(List.of(change))
+                .loadClass(Run.class.getName())
+                .getConstructor()
+                .newInstance();
+        OptionalLong seed = LongStream.range(0, 2_000)
+                .filter(one -> run.apply(one).contains(fault.violation))
+                .findFirst();
+        assertThat(seed).isPresent();
+        System.out.println(fault + " is found with seed " + seed.getAsLong() + ": " + run.apply(seed.getAsLong()));
+        assertThat(new Run().apply(seed.getAsLong())).isEmpty();
+    }
+}

@@ -1,0 +1,180 @@
+package io.flomd.simulation;
+
+import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomException;
+import io.flomd.client.LockLoss;
+import io.flomd.client.LockNotAcquiredException;
+import io.flomd.client.LockRequest;
+import io.flomd.client.PlayedSession;
+import io.flomd.client.ServerAddress;
+import io.flomd.engine.LeaseSecret;
+import io.flomd.table.model.SessionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An application that runs jobs through the real Java client, and judges what the client tells it. A job ignores the
+ * loss of its lock for as long as the client allows.
+ */
+final class SimulatedApplication {
+    private static final long SECOND = 1_000_000;
+    private static final Duration TTL = Duration.ofSeconds(30);
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A renewal is due after at most 11 of the 24 trusted seconds. */
+    private static final long RENEWAL_PERIOD_MICROS = 13 * SECOND;
+
+    final ClientHost host;
+    final PlayedSession session;
+    /** The jobs that wait for their locks or work. */
+    final List<Job> jobs = new ArrayList<>();
+
+    private final Scheduler scheduler;
+    private final Random random;
+    private final ClientSimulation world;
+
+    private long servedSinceMicros;
+    /** When the latest undisturbed period began that was long enough for a renewal. */
+    private long chanceMicros = Long.MIN_VALUE;
+
+    private long pausedMicros = -1;
+
+    enum Outcome {
+        FINISHED,
+        LOST,
+        BUSY,
+        NO_SERVER
+    }
+
+    SimulatedApplication(Scheduler scheduler, Random random, ClientSimulation world) {
+        this.scheduler = scheduler;
+        this.random = random;
+        this.world = world;
+        this.host = new ClientHost(scheduler, random, world);
+        ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("simulated", 1))
+                .lease(TTL)
+                .reconnectTimeout(RECONNECT_TIMEOUT)
+                .peerId(null)
+                .program(null)
+                .build();
+        this.session = new PlayedSession(settings, host, random);
+    }
+
+    void startJob() {
+        LockRequest request = LockRequest.of("/" + random.nextInt(3));
+        request = switch (random.nextInt(4)) {
+            case 0 -> request.notWaiting();
+            case 1 -> request.waitingAtMost(Duration.ofMillis(1 + random.nextInt(40_000)));
+            default -> request;
+        };
+        request = random.nextInt(5) == 0 ? request.keepFor(Duration.ofSeconds(3)) : request;
+        Job job = new Job(request);
+        jobs.add(job);
+        session.acquire(request, job);
+    }
+
+    /** Records whether this client could reach a working server at this moment. */
+    void observe(boolean isServed) {
+        long now = scheduler.nowMicros();
+        pausedMicros = host.time.isFrozen() ? now : pausedMicros;
+        if (!isServed || !host.isHealthy()) {
+            servedSinceMicros = now;
+        } else if (now - servedSinceMicros >= world.renewalMicros()) {
+            chanceMicros = now - world.renewalMicros();
+        }
+    }
+
+    /** Checks that nothing here relies on a lock that the table has released. */
+    void onSessionEnded(SessionId ended) {
+        for (Job job : jobs) {
+            if (job.secret != null && LeaseSecret.keyOf(job.secret).session().equals(ended)) {
+                require(!job.isWorking(), job + " still works under a lease that has ended");
+                require(host.time.isAsleep() || !session.trusts(job.secret), job + " trusts a lease that has ended");
+            }
+        }
+    }
+
+    private void require(boolean condition, String violation) {
+        if (!condition) {
+            world.fail(violation);
+        }
+    }
+
+    final class Job implements PlayedSession.Caller {
+        final LockRequest request;
+        private final long startMicros = scheduler.nowMicros();
+        private final long startNanos = host.nanos();
+        private @Nullable String secret;
+
+        Job(LockRequest request) {
+            this.request = request;
+        }
+
+        /** A job that was paused cannot stop in time, so only what it believes is judged. */
+        boolean isWorking() {
+            return secret != null && !wasPaused();
+        }
+
+        private boolean wasPaused() {
+            return pausedMicros >= startMicros;
+        }
+
+        @Override
+        public void onGranted(String lease, long token, Runnable release) {
+            require(wasPaused() || !world.isWorkingOn(request), this + " overlaps with another job");
+            secret = lease;
+            host.time.after(random.nextInt(random.nextBoolean() ? 50_000_000 : 2_000_000), () -> {
+                if (end(Outcome.FINISHED)) {
+                    release.run();
+                }
+            });
+        }
+
+        @Override
+        public void onFailed(RuntimeException why) {
+            require(why instanceof FlomException, this + " has failed with " + why);
+            long millis = (host.nanos() - startNanos + 1_000) / 1_000_000;
+            long limit =
+                    request.waitsForever() ? Long.MAX_VALUE : request.mayWait() ? request.waitLimitMillis() : 5_000;
+            // A keep time that may have started is neither repeated nor withdrawn.
+            boolean isAccepting = String.valueOf(why.getMessage()).contains("before its keep time was confirmed");
+            require(
+                    wasPaused() || isAccepting || millis <= Math.max(limit, 250) + 10.0,
+                    this + " has ended late: " + why);
+            require(
+                    !request.mayWait()
+                            || isAccepting
+                            || wasPaused()
+                            || millis >= Math.min(limit, RECONNECT_TIMEOUT.toMillis()),
+                    this + " has given up after " + millis + " ms: " + why);
+            end(
+                    why instanceof LockNotAcquiredException refusal && refusal.isConflict()
+                            ? Outcome.BUSY
+                            : Outcome.NO_SERVER);
+        }
+
+        @Override
+        public void onLost(LockLoss loss, long nanosToStop) {
+            require(
+                    wasPaused() || chanceMicros < scheduler.nowMicros() - RENEWAL_PERIOD_MICROS,
+                    this + " has lost a lock that it could have renewed: " + loss);
+            host.after(nanosToStop - Math.min(nanosToStop, 2_000), () -> end(Outcome.LOST));
+        }
+
+        private boolean end(Outcome outcome) {
+            boolean isFirst = jobs.remove(this);
+            if (isFirst) {
+                world.outcomes.add(outcome);
+            }
+            return isFirst;
+        }
+
+        @Override
+        public String toString() {
+            return "the job on " + request.resource() + " from " + startMicros / 1_000 + " ms";
+        }
+    }
+}
