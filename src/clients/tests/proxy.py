@@ -79,7 +79,7 @@ class Proxy(socketserver.ThreadingTCPServer):
     request_queue_size = 64
 
     def __init__(self, target_port: int, tls: ssl.SSLContext | None = None) -> None:
-        super().__init__(("127.0.0.1", 0), _Handler)
+        super().__init__(("127.0.0.1", 0), Handler)
         if tls:
             self.socket = tls.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.server_address[1]}"
@@ -102,13 +102,16 @@ class Proxy(socketserver.ThreadingTCPServer):
         """Ignore clients that disconnect, which many scenarios provoke."""
 
 
-class _Handler(BaseHTTPRequestHandler):
+class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
     server: Proxy
 
+    def read_body(self) -> bytes:
+        return self.rfile.read(int(self.headers.get("Content-Length", 0)))
+
     def relay(self) -> None:
-        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        body = self.read_body()
 
         def forward() -> Response:
             with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.server.target_port)) as connection:

@@ -14,12 +14,13 @@ import scenarios
 import scenarios_of_languages
 import scenarios_of_leases
 import scenarios_of_packages
+import scenarios_of_restarts
 from service import PROJECT, Service
 from stage import SCENARIOS, Scenario, Stage
 
 # Importing these modules has added their scenarios to the list.
-MODULES = (scenarios_of_leases, scenarios, scenarios_of_languages, scenarios_of_packages)
-CONCURRENCY = 20
+MODULES = (scenarios_of_restarts, scenarios_of_leases, scenarios, scenarios_of_languages, scenarios_of_packages)
+CONCURRENCY = 28
 
 
 def main() -> int:

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import json
 import signal
-import ssl
-import subprocess
 import time
 
 from proxy import Delay, drop_request, drop_response, repeat_request, respond
@@ -498,19 +496,9 @@ def an_unknown_host_name_is_refused_with_the_setting_to_change(stage: Stage) -> 
 
 @scenario()
 def tls_trusts_only_the_given_authority_and_checks_the_host_name(stage: Stage) -> None:
-    def certificate(name: str, *options: str) -> None:
-        key = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", f"{name}.key")
-        command = ("openssl", "req", "-x509", *key, "-subj", f"/CN={name}", "-out", f"{name}.pem", *options)
-        subprocess.run(command, cwd=stage.folder, check=True, capture_output=True)
-
     def start_proxy(address: str) -> str:
-        extensions = ("-addext", f"subjectAltName={address}", "-addext", "basicConstraints=CA:FALSE")
-        certificate("server", "-CA", "ca.pem", "-CAkey", "ca.key", *extensions)
-        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        tls.load_cert_chain(stage.folder / "server.pem", stage.folder / "server.key")
-        return stage.new_proxy(tls).url
+        return stage.new_proxy(stage.new_tls(address)).url
 
-    certificate("ca", "-addext", "keyUsage=keyCertSign")
     ca_file, url = str(stage.folder / "ca.pem"), start_proxy("IP:127.0.0.1")
     trusting = stage.run(*DRIVERS[stage.client], "{}", FLOM_URL=url, FLOM_CA_FILE=ca_file)
     trusting.enter(stage.name)

@@ -152,6 +152,22 @@ class Stage(contextlib.ExitStack):
         service.await_ready()
         return service
 
+    def new_tls(self, address: str = "IP:127.0.0.1") -> ssl.SSLContext:
+        """Return the context of a server whose certificate was issued by ca.pem in the stage's folder."""
+
+        def certificate(name: str, *options: str) -> None:
+            key = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-keyout", f"{name}.key")
+            command = ("openssl", "req", "-x509", *key, "-subj", f"/CN={name}", "-out", f"{name}.pem", *options)
+            subprocess.run(command, cwd=self.folder, check=True, capture_output=True)
+
+        if not (self.folder / "ca.pem").exists():
+            certificate("ca", "-addext", "keyUsage=keyCertSign")
+        extensions = ("-addext", f"subjectAltName={address}", "-addext", "basicConstraints=CA:FALSE")
+        certificate("server", "-CA", "ca.pem", "-CAkey", "ca.key", *extensions)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.folder / "server.pem", self.folder / "server.key")
+        return tls
+
     def dead_url(self) -> str:
         """Return an address that refuses connections."""
         unused = self.enter_context(socket.socket())

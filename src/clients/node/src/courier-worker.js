@@ -7,9 +7,9 @@ const { Transport } = require('./transport.js');
 const { port, secret, timeoutMs, urls, ca } = workerData;
 let token = '';
 const transport = new Transport(urls, () => token, ca, timeoutMs);
-port.on('message', (/** @type {string} */ current) => {
-  token = current;
-  transport.send('PUT', '', secret, {}).then(
+port.on('message', (/** @type {{ token: string, promise: number }} */ renewal) => {
+  token = renewal.token;
+  transport.send('PUT', '', secret, {}, { promise: renewal.promise }).then(
     () => port.postMessage(true),
     () => port.postMessage(false),
   );

@@ -2,9 +2,9 @@
 
 const { join } = require('node:path');
 const { MessageChannel, Worker, receiveMessageOnPort } = require('node:worker_threads');
+const { Deadline } = require('./time.js');
 
 /**
- * @import { Deadline } from './time.js'
  * @import { Transport } from './transport.js'
  */
 
@@ -34,20 +34,20 @@ class Courier {
     this.#worker.on('error', () => {}).unref();
   }
 
-  /** @param {Deadline} validity what a successful renewal proves */
-  async send(validity) {
+  /** @param {number} promise the highest promise that the client has given up */
+  async send(promise) {
     const token = await this.#transport.token();
     if (this.#pending) return;
-    this.#pending = validity;
-    this.#channel.port1.postMessage(token);
+    this.#pending = new Deadline(0);
+    this.#channel.port1.postMessage({ token, promise });
   }
 
-  /** Returns what the last renewal has proved, if it has succeeded. This works without a turn of the event loop. */
+  /** Returns when the last renewal was sent, if it has succeeded. This works without a turn of the event loop. */
   receive() {
     const result = receiveMessageOnPort(this.#channel.port1);
-    const validity = this.#pending;
+    const sent = this.#pending;
     if (result) this.#pending = undefined;
-    return result?.message ? validity : undefined;
+    return result?.message ? sent : undefined;
   }
 
   close() {

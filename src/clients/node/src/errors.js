@@ -57,6 +57,7 @@ class UnavailableError extends FlomdError {
 /** @param {Problem} problem */
 function errorOf(problem) {
   const { holder, reason, detail = JSON.stringify(problem) } = problem;
+  if (reason === 'retired') return new LockLostError(detail, problem);
   switch (problem.type?.split(':').at(-1)) {
     case 'busy':
       if (reason === 'deadlock') return new DeadlockError(detail.split('; retry with')[0], problem);

@@ -1,71 +1,115 @@
 'use strict';
 
 const { once } = require('node:events');
+const { readSync } = require('node:fs');
 const http = require('node:http');
 const net = require('node:net');
 const { Duplex } = require('node:stream');
+const { finished } = require('node:stream/promises');
 const tls = require('node:tls');
 const { startTimeout } = require('./time.js');
 
 /** @import { Transport } from './transport.js' */
-/** @typedef {{ number?: number, reason?: string, loss?: string }} LeaseEvent */
+/** @typedef {{ number?: number, reason?: string, loss?: string, promise?: number, graceMs?: number }} LeaseEvent */
 
 // The server sends a heartbeat at least every 15 seconds.
 const MAX_SILENCE_MS = 20_000;
 const MAX_EVENT_LENGTH = 1 << 16;
 
-/**
- * Reads the event stream of a lease until it ends, fails or is aborted. Its connection also shows the server that this
- * process lives.
- *
- * @param {Transport} transport
- * @param {string} secret
- * @param {number | undefined} attachment
- * @param {AbortController} controller
- * @param {(kind: string | undefined, event: LeaseEvent) => void} onEvent a heartbeat has no kind
- */
-async function readEvents(transport, secret, attachment, controller, onEvent) {
-  const headers = await transport.headers(secret);
-  const [server] = transport.servers;
-  const url = new URL(`${server.url}/api/v1/lease/events?renew=false`);
-  const isSecure = url.protocol === 'https:';
-  const host = url.hostname.replace(/^\[|]$/g, '');
-  const { signal } = controller;
-  const socket = net
-    .connect({ host, port: Number(url.port || (isSecure ? 443 : 80)), allowHalfOpen: true, noDelay: true })
-    .unref();
-  const plain = closedOnlyByReset(socket);
-  let cancelTimeout = startTimeout(transport.timeoutMs, () => controller.abort());
-  try {
-    await once(socket, 'connect', { signal });
-    if (attachment) url.searchParams.set('attach', `${attachment}@${socket.localAddress}:${socket.localPort}`);
-    const createConnection = () =>
-      isSecure
-        ? tls.connect({ socket: plain, host, servername: net.isIP(host) ? undefined : host, ca: server.ca })
-        : plain;
-    /** @type {http.IncomingMessage} */
-    const response = await new Promise((resolve, reject) => {
-      http
-        .get(
-          { path: url.pathname + url.search, headers: { ...headers, Host: url.host }, createConnection, signal },
-          resolve,
-        )
-        .on('error', reject);
-    });
-    if (response.statusCode !== 200) return;
-    let rest = '';
-    for await (const chunk of response.setEncoding('utf8')) {
+/** One event stream of a lease. Its connection also shows the server that this process lives. */
+class EventStream {
+  #controller = new AbortController();
+  /** @type {net.Socket | undefined} */
+  #socket;
+  #isReporting = false;
+  #rest = '';
+
+  close() {
+    this.#controller.abort();
+  }
+
+  /**
+   * Reports the events that have arrived, without a turn of the event loop, in which the application could go on
+   * working without its lock. Does nothing where Node does not reveal the descriptor, as on Windows.
+   */
+  catchUp() {
+    if (!this.#socket || this.#isReporting) return;
+    try {
+      const buffer = Buffer.allocUnsafe(MAX_EVENT_LENGTH);
+      const length = readSync(Object(this.#socket)._handle.fd, buffer);
+      if (length > 0) this.#socket.emit('data', buffer.subarray(0, length));
+    } catch {
+      // Nothing has arrived, or the connection has ended.
+    }
+  }
+
+  /**
+   * Reads the stream until it ends, fails or is closed.
+   *
+   * @param {Transport} transport
+   * @param {http.OutgoingHttpHeaders} headers
+   * @param {number | undefined} attachment
+   * @param {(kind: string | undefined, event: LeaseEvent) => void} onEvent a heartbeat has no kind
+   */
+  async read(transport, headers, attachment, onEvent) {
+    const [server] = transport.servers;
+    const url = new URL(`${server.url}/api/v1/lease/events?renew=false`);
+    const isSecure = url.protocol === 'https:';
+    const host = url.hostname.replace(/^\[|]$/g, '');
+    const { signal } = this.#controller;
+    const socket = net
+      .connect({ host, port: Number(url.port || (isSecure ? 443 : 80)), allowHalfOpen: true, noDelay: true })
+      .unref();
+    const plain = closedOnlyByReset(socket);
+    let cancelTimeout = startTimeout(transport.timeoutMs, () => this.close());
+    try {
+      await once(socket, 'connect', { signal });
+      if (attachment) url.searchParams.set('attach', `${attachment}@${socket.localAddress}:${socket.localPort}`);
+      const createConnection = () =>
+        isSecure
+          ? tls.connect({ socket: plain, host, servername: net.isIP(host) ? undefined : host, ca: server.ca })
+          : plain;
+      /** @type {http.IncomingMessage} */
+      const response = await new Promise((resolve, reject) => {
+        http
+          .get(
+            { path: url.pathname + url.search, headers: { ...headers, Host: url.host }, createConnection, signal },
+            resolve,
+          )
+          .on('error', reject);
+      });
+      if (response.statusCode !== 200) return;
+      this.#socket = socket;
+      response.setEncoding('utf8').on('data', (chunk) => {
+        cancelTimeout();
+        cancelTimeout = startTimeout(MAX_SILENCE_MS, () => this.close());
+        this.#report(chunk, onEvent);
+      });
+      await finished(response);
+    } finally {
+      this.#socket = undefined;
       cancelTimeout();
-      cancelTimeout = startTimeout(MAX_SILENCE_MS, () => controller.abort());
-      const events = (rest + chunk).split('\n\n');
-      rest = events.pop() ?? '';
-      if (rest.length > MAX_EVENT_LENGTH) return;
+      plain.destroy();
+    }
+  }
+
+  /**
+   * @param {string} chunk
+   * @param {(kind: string | undefined, event: LeaseEvent) => void} onEvent
+   */
+  #report(chunk, onEvent) {
+    const events = (this.#rest + chunk).split('\n\n');
+    this.#rest = events.pop() ?? '';
+    if (this.#rest.length > MAX_EVENT_LENGTH) return this.close();
+    this.#isReporting = true;
+    try {
       for (const event of events)
         onEvent(/^event: (.*)/m.exec(event)?.[1], JSON.parse(/^data: ([^\n]*)/m.exec(event)?.[1] ?? '{}'));
+    } catch {
+      this.close();
+    } finally {
+      this.#isReporting = false;
     }
-  } finally {
-    cancelTimeout();
-    plain.destroy();
   }
 }
 
@@ -94,4 +138,4 @@ function closedOnlyByReset(socket) {
   return wrapper.on('error', () => {});
 }
 
-exports.readEvents = readEvents;
+exports.EventStream = EventStream;

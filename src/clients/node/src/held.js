@@ -43,8 +43,14 @@ class HeldLock {
     this.signal.throwIfAborted();
     if (this.#released) throw new LockLostError(`the lock ${request.label} was released`);
     const deadline = request.holdDeadline(holdMs);
+    const timeout = new Deadline(request.service.timeoutMs);
+    const search = new Deadline(request.service.searchMs);
+    const mayRetry = () =>
+      !this.#released &&
+      !this.signal.aborted &&
+      (!timeout.passed || (this.#lease.validity.isPromised && !search.passed));
     try {
-      await this.#send('PUT', { ...request.terms.resource, hold: duration(holdMs) }, request.service.timeoutMs);
+      await this.#send('PUT', { ...request.terms.resource, hold: duration(holdMs) }, mayRetry);
     } catch (error) {
       if (error instanceof LockLostError)
         this.#lease.lose(request.number, String(error.reason), error.message, error.detail);
@@ -59,14 +65,21 @@ class HeldLock {
     this.#released = true;
     const request = this.#request;
     const loss = this.#lease.check(request);
+    if (this.#lease.awaitsRestart) {
+      this.#lease.abandon(request.number);
+      if (loss) throw loss;
+      return;
+    }
+    const timeout = new Deadline(request.service.timeoutMs);
+    const isUrgent = () => !loss && !this.#lease.validity.isPromised;
     const { failures } = this.#lease.transport;
     this.#lease.remove(request.number);
     this.#lease.releasing++;
-    const answer = await this.#send('DELETE', undefined, loss ? 0 : request.service.timeoutMs)
+    const answer = await this.#send('DELETE', undefined, () => isUrgent() && !timeout.passed)
       .catch((error) => {
         if (error instanceof LockLostError) throw loss ?? request.lostError('lease-over', error.message, error.detail);
         this.#lease.abandon(request.number);
-        if (!loss)
+        if (isUrgent())
           process.emitWarning(
             `the lock ${request.label} could not be released, and stays taken for now: ${error}`,
             'FlomdWarning',
@@ -88,15 +101,14 @@ class HeldLock {
   /**
    * @param {string} method
    * @param {object | undefined} parameters
-   * @param {number} timeoutMs
+   * @param {() => boolean} mayRetry
    */
-  async #send(method, parameters, timeoutMs) {
-    const giveUp = new Deadline(timeoutMs);
+  async #send(method, parameters, mayRetry) {
     for (let failures = 0; ; failures++) {
       try {
         return await this.#lease.send(method, `/locks/${this.#request.number}`, parameters);
       } catch (error) {
-        if (giveUp.passed || !(error instanceof UnavailableError)) throw error;
+        if (!(error instanceof UnavailableError && mayRetry())) throw error;
       }
       await sleep(backoffMs(failures));
     }

@@ -3,12 +3,13 @@
 const { clearTimeout, setTimeout } = require('node:timers');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Courier } = require('./courier.js');
-const { readEvents } = require('./events.js');
+const { EventStream } = require('./events.js');
 const { BLOCKED_MS, Deadline, backoffMs } = require('./time.js');
 
 /**
  * @import { LeaseEvent } from './events.js'
  * @import { Lease } from './lease.js'
+ * @import { Resumption } from './validity.js'
  */
 
 // How often the clocks are checked, a failed renewal is repeated, and waiters poll while there is no event stream.
@@ -16,14 +17,15 @@ const TICK_MS = 250;
 // With more waiters than this, one renewal polls for all of them.
 const MAX_POLLING_WAITERS = 4;
 const POLL_MS = 1000;
+const RESTART_RETRY_MS = 1000;
 // How long the first request waits for the event stream, so that even an immediate crash is detected.
 const STREAM_START_MS = 500;
 const IDLE_MS = 10_000;
 const BACKGROUND = { background: true };
 
 /**
- * Watches the clocks, renews the lease and reads its events, until the lease is idle. The stream only saves time,
- * because each renewal compares the client's requests with the server's.
+ * Watches the clocks, renews the lease and reads its events, until the lease is idle. The stream brings the promise of
+ * a stopping server. Otherwise it only saves time, because each renewal compares the requests with the server's.
  */
 class Keeper {
   #lease;
@@ -33,7 +35,9 @@ class Keeper {
   #failovers = 0;
   #hasStream = false;
   #isRenewing = false;
-  #stream = new AbortController();
+  stream = new EventStream();
+  /** @type {Resumption | undefined} */
+  #resumption;
   #onStreamTried = () => {};
   /** @type {NodeJS.Timeout | undefined} */
   #timer;
@@ -67,17 +71,22 @@ class Keeper {
 
   #tick() {
     const lease = this.#lease;
+    if (lease.keeper !== this) return;
     const wasBlocked = this.#nextTick.remainingMs < -BLOCKED_MS;
     let delayMs = Math.min(TICK_MS, lease.ttlMs / 20);
     for (const claim of lease.held.values()) {
-      if (!lease.check(claim)) delayMs = Math.min(delayMs, claim.hold.remainingMs, lease.validity.remainingMs);
+      if (!lease.check(claim)) delayMs = Math.min(delayMs, claim.hold.remainingMs, lease.validity.end.remainingMs);
     }
     for (const claim of lease.stopping.values()) if (claim.hold.passed) lease.abandon(claim.number);
     if (this.#isIdle()) return this.#stop();
     this.#nextTick = new Deadline(Infinity);
     this.tickWithin(delayMs);
-    if (this.#failovers !== lease.transport.failovers) this.#stream.abort();
-    if (!this.#hasStream) this.#poll();
+    // A failed request alone is no reason to leave, because the server may be about to send its promise.
+    if (lease.transport.recovered > this.#failovers) {
+      this.stream.catchUp();
+      this.stream.close();
+    }
+    if (!this.#hasStream && !lease.awaitsRestart) this.#poll();
     if (wasBlocked && lease.held.size > 0) void this.#renewInWorker();
     void this.#renewIfDue();
   }
@@ -92,43 +101,40 @@ class Keeper {
     const { held, waiting, orphans, validity, lastNumber, isOver } = this.#lease;
     if (this.#lastNumber !== lastNumber) this.#idleEnd = new Deadline(IDLE_MS);
     this.#lastNumber = lastNumber;
-    const isNeeded = held.size + waiting.size + this.#lease.releasing > 0 || (orphans.size > 0 && !validity.passed);
+    const isNeeded = held.size + waiting.size + this.#lease.releasing > 0 || (orphans.size > 0 && !validity.end.passed);
     return isOver || (!isNeeded && this.#idleEnd.passed);
   }
 
   #stop() {
     this.#lease.courier?.close();
     this.#lease.keeper = this.#lease.courier = undefined;
-    this.#stream.abort();
+    this.stream.close();
   }
 
   async #renewInWorker() {
     const lease = this.#lease;
     try {
       lease.courier ??= new Courier(lease.transport, lease.secret);
-      await lease.courier.send(lease.nextValidity());
+      await lease.courier.send(lease.validity.givenUp);
     } catch (error) {
       lease.lastFailure = String(error);
     }
   }
 
   async #renewIfDue() {
-    if (this.#isRenewing) return;
+    if (this.#isRenewing || (this.#lease.lastFailure && !this.#renewal.passed)) return;
     this.#isRenewing = true;
     const lease = this.#lease;
     try {
       if (this.#renewal.passed) {
         this.#renewal = new Deadline(lease.ttlMs / 3);
-        if (lease.held.size + lease.waiting.size > 0) await this.#renew();
+        if (lease.held.size + lease.waiting.size > 0 || this.#resumption) await this.#renew();
       }
-      for (const number of [...lease.orphans]) {
-        await lease.send('DELETE', `/locks/${number}`, undefined, BACKGROUND);
-        lease.orphans.delete(number);
-      }
+      await lease.releaseOrphans(BACKGROUND);
       lease.lastFailure = undefined;
     } catch (error) {
       lease.lastFailure = String(error);
-      this.#renewal = new Deadline(0);
+      this.#renewal = new Deadline(lease.awaitsRestart ? RESTART_RETRY_MS : 0);
       // The oldest waiter reports a long outage.
       lease.waiting.values().next().value?.wake();
     } finally {
@@ -141,7 +147,13 @@ class Keeper {
     const lease = this.#lease;
     const held = new Set(lease.held.keys());
     const waiting = new Map(lease.waiting);
-    const answer = await lease.send('PUT', '', {}, { ...BACKGROUND, deadline: lease.validity });
+    const { validity } = lease;
+    const resumption = this.#resumption;
+    const promise = validity.givenUp;
+    const sent = new Deadline(0);
+    const answer = await lease.send('PUT', '', {}, { ...BACKGROUND, deadline: validity.end, promise });
+    if (resumption && resumption === this.#resumption) validity.giveUp(resumption, sent);
+    if (validity.givenUp !== promise) this.#renewNow();
     for (const { number, reason, detail } of Array.isArray(answer.lost) ? answer.lost : [])
       lease.lose(number, reason, detail ?? reason, detail);
     // flomd 1.0.0 lists the requests only on demand.
@@ -154,18 +166,37 @@ class Keeper {
     waiting.forEach((claim) => claim.wake());
   }
 
+  #renewNow() {
+    this.#renewal = new Deadline(0);
+    this.tickWithin(0);
+  }
+
   /** @param {boolean} attaches */
   async #listen(attaches) {
     const lease = this.#lease;
+    const { transport, validity } = lease;
     let failures = 0;
     do {
-      this.#stream = new AbortController();
-      this.#failovers = lease.transport.failovers;
+      this.stream = new EventStream();
+      this.#failovers = transport.failovers;
+      const { recovered } = transport;
+      const { heard } = validity;
       const attachment = attaches ? ++lease.attachments : undefined;
-      await readEvents(lease.transport, lease.secret, attachment, this.#stream, this.#onEvent).catch(() => {});
+      await transport
+        .headers(lease.secret, validity.givenUp)
+        .then((headers) =>
+          this.stream.read(transport, headers, attachment, (kind, event) => this.#onEvent(kind, event, heard)),
+        )
+        .catch(() => {});
       if (this.#hasStream) failures = 0;
+      this.#resumption = undefined;
       this.#setStream(false);
-      await sleep(backoffMs(failures++, lease.lastFailure ? POLL_MS : IDLE_MS), undefined, { ref: false });
+      const pause = new Deadline(
+        backoffMs(failures++, lease.lastFailure || validity.isPromised ? RESTART_RETRY_MS : IDLE_MS),
+      );
+      while (!pause.passed && transport.recovered === recovered)
+        await sleep(Math.max(Math.min(pause.remainingMs, TICK_MS), 1), undefined, { ref: false });
+      if (transport.recovered !== recovered) failures = 0;
     } while (lease.keeper === this);
   }
 
@@ -183,13 +214,20 @@ class Keeper {
   /**
    * @param {string | undefined} kind
    * @param {LeaseEvent} event
+   * @param {number} heardBefore
    */
-  #onEvent = (kind, { number = 0, reason, loss = 'revoked' }) => {
+  #onEvent(kind, { number = 0, reason, loss = 'revoked', promise = 0, graceMs = 0 }, heardBefore) {
+    const lease = this.#lease;
     this.#setStream(true);
-    if (kind === 'lost') this.#lease.lose(number, loss, reason ?? loss, reason);
-    else if (kind === 'ended') this.#lease.end(reason);
-    else this.#lease.waiting.get(number)?.wake();
-  };
+    if (kind === 'promised') {
+      this.#resumption = undefined;
+      lease.validity.promise(promise, graceMs);
+    } else if (kind === 'resumed' && (promise > 0 || lease.validity.isPromised))
+      this.#resumption = { promise, heardBefore };
+    else if (kind === 'lost') lease.lose(number, loss, reason ?? loss, reason);
+    else if (kind === 'ended') lease.end(reason);
+    else lease.waiting.get(number)?.wake();
+  }
 }
 
 exports.Keeper = Keeper;

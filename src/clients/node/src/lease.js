@@ -2,7 +2,8 @@
 
 const { randomUUID } = require('node:crypto');
 const { LockLostError } = require('./errors.js');
-const { Deadline, SAFETY_MARGIN } = require('./time.js');
+const { Deadline } = require('./time.js');
+const { Validity } = require('./validity.js');
 
 /**
  * @import { Courier } from './courier.js'
@@ -41,7 +42,7 @@ class Claim {
 /** The client's view of its lease, and of the requests in it. */
 class Lease {
   secret = randomUUID();
-  #validity = new Deadline(0);
+  #validity;
   /** @type {Map<number, Claim>} */
   waiting = new Map();
   /** @type {Map<number, Claim>} */
@@ -71,20 +72,22 @@ class Lease {
   constructor(transport, ttlMs) {
     this.transport = transport;
     this.ttlMs = ttlMs;
+    this.#validity = new Validity(ttlMs);
   }
 
   get validity() {
-    this.#prolong(this.courier?.receive());
+    const sent = this.courier?.receive();
+    if (sent) this.#validity.renew(sent);
     return this.#validity;
   }
 
   get isUsable() {
-    return !this.isOver && (this.keeper !== undefined || !this.validity.passed);
+    return !this.isOver && (this.keeper !== undefined || !this.validity.end.passed);
   }
 
-  /** Returns what the success of a request proves: that the lease was renewed, at the earliest when it was sent. */
-  nextValidity() {
-    return new Deadline(this.ttlMs * (1 - SAFETY_MARGIN));
+  /** Whether the server has announced its stop, and no other one answers. */
+  get awaitsRestart() {
+    return this.lastFailure !== undefined && this.#validity.isPromised;
   }
 
   /**
@@ -94,10 +97,10 @@ class Lease {
    * @param {SendOptions} [options]
    */
   async send(method, path, parameters, options) {
-    const validity = this.nextValidity();
+    const sent = new Deadline(0);
     try {
       const answer = await this.transport.send(method, path, this.secret, parameters, options);
-      this.#prolong(validity);
+      this.#validity.renew(sent);
       return answer;
     } catch (error) {
       if (error instanceof LockLostError && error.reason === 'lease-over') this.end(error.detail);
@@ -105,9 +108,12 @@ class Lease {
     }
   }
 
-  /** @param {Deadline | undefined} validity */
-  #prolong(validity) {
-    if (validity && validity.remainingMs > this.#validity.remainingMs) this.#validity = validity;
+  /** @param {SendOptions} options */
+  async releaseOrphans(options) {
+    for (const number of [...this.orphans]) {
+      if (this.orphans.has(number)) await this.send('DELETE', `/locks/${number}`, undefined, options);
+      this.orphans.delete(number);
+    }
   }
 
   /** @param {number} number */
@@ -131,9 +137,11 @@ class Lease {
    * @param {Claim} claim
    */
   check(claim) {
+    // A promise may have arrived while the event loop was blocked or the process was suspended.
+    if (this.validity.end.passed) this.keeper?.stream.catchUp();
     if (claim.hold.passed) {
       this.lose(claim.number, 'expired', 'its hold time has expired');
-    } else if (this.validity.passed) {
+    } else if (this.validity.end.passed) {
       const cause = this.lastFailure ?? 'the event loop may have been blocked, or the process suspended';
       this.lose(claim.number, 'not-renewed', `its lease was not renewed in time (${cause})`);
     }

@@ -34,6 +34,8 @@ class Request extends Claim {
   #lease;
   #failures = 0;
   #hasWarned = false;
+  #followsOrphans = false;
+  #releasesOrphans = false;
   #hasReachedServer = false;
 
   /**
@@ -69,7 +71,7 @@ class Request extends Claim {
       }
     } catch (error) {
       this.#lease?.abandon(this.number);
-      if (!(error instanceof UnavailableError))
+      if (!(error instanceof UnavailableError || this.#lease?.awaitsRestart))
         await this.#lease?.send('DELETE', `/locks/${this.number}`).then(
           () => this.#lease?.orphans.delete(this.number),
           () => {},
@@ -98,6 +100,8 @@ class Request extends Claim {
       this.#hasReachedServer ||= registered.isNew;
     }
     const lease = this.#lease;
+    if (this.#releasesOrphans) await lease.releaseOrphans({ signal, since });
+    this.#followsOrphans = lease.orphans.size > 0;
     // Each repetition restarts the hold time, so it counts from this moment.
     this.hold = this.holdDeadline(this.terms.holdMs);
     this.isOvertaken = false;
@@ -108,7 +112,7 @@ class Request extends Claim {
     if (answer.state === 'waiting') return Math.max(Math.min(this.#waitEnd.remainingMs, MAX_WAIT_MS), MIN_PAUSE_MS);
     if (answer.state !== 'held') throw new RefusedError(`unexpected response: ${quote(answer)}`);
     // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
-    if (this.isOvertaken || lease.validity.remainingMs <= lease.ttlMs / 3) return 0;
+    if (this.isOvertaken || lease.validity.end.remainingMs <= lease.ttlMs / 3) return 0;
     lease.waiting.delete(this.number);
     lease.held.set(this.number, this);
     lease.keeper?.tickWithin(this.hold.remainingMs);
@@ -138,12 +142,17 @@ class Request extends Claim {
     if (error instanceof UnavailableError) return this.#endure(error, since);
     if (error instanceof RefusedError && this.#adapt(error.parameter)) return 0;
     const isGone =
-      error instanceof LockLostError && ['lease-over', 'released', 'forgotten'].includes(error.reason ?? '');
+      error instanceof LockLostError && ['lease-over', 'released', 'forgotten', 'retired'].includes(error.reason ?? '');
     if (isGone || error instanceof LockBusyError) {
       this.#lease?.remove(this.number);
       this.#lease = undefined;
       if (isGone) return this.#endure(error, since);
       if (error.reason === 'timed-out' && this.terms.waitMs === Infinity) return 0;
+      if (error.reason === 'busy' && this.#followsOrphans && !this.#releasesOrphans) {
+        // The holder may be a lock that this process has already released.
+        this.#releasesOrphans = true;
+        return 0;
+      }
     }
     throw error;
   }
@@ -173,7 +182,8 @@ class Request extends Claim {
     if (this.#outage.passed) {
       if (this.#waitEnd.passed || (!this.#hasReachedServer && this.#searchEnd.passed))
         throw new UnavailableError(failure.message, failure);
-      if (!this.#hasWarned) process.emitWarning(`still waiting for ${this.label}: ${failure.message}`, 'FlomdWarning');
+      if (!this.#hasWarned && !this.#lease?.validity.isPromised)
+        process.emitWarning(`still waiting for ${this.label}: ${failure.message}`, 'FlomdWarning');
       this.#hasWarned = true;
     }
     return backoffMs(this.#failures++);

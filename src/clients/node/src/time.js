@@ -30,6 +30,22 @@ class Deadline {
   get passed() {
     return this.remainingMs <= 0;
   }
+
+  /** @param {number} ms */
+  plus(ms) {
+    const later = new Deadline(0);
+    later.#monotonic = this.#monotonic + ms;
+    later.#wall = this.#wall + ms;
+    return later;
+  }
+
+  /**
+   * @param {Deadline} other
+   * @returns {Deadline}
+   */
+  orLater(other) {
+    return other.remainingMs > this.remainingMs ? other : this;
+  }
 }
 
 /**

@@ -15,6 +15,7 @@ const { MISDIRECTED_REQUEST, Server } = require('./server.js');
  * @property {number} [since] when the caller began to wait for its turn. If all servers have failed since then, so
  *   does the request, because the timeouts of a long queue would add up
  * @property {Deadline} [deadline] when the caller needs the answer. Attempts become shorter as it approaches
+ * @property {number} [promise] the highest promise that the client has given up
  * @property {AbortSignal} [signal]
  * @property {boolean} [background] whether the request bypasses the queue, and lets the program exit
  */
@@ -23,6 +24,7 @@ const { MISDIRECTED_REQUEST, Server } = require('./server.js');
 const MAX_CONNECTIONS = 8;
 // The share of the timeout that a server has for its answer, however close the deadline is.
 const MIN_TIMEOUT_SHARE = 0.2;
+const SERVICE_UNAVAILABLE = 503;
 const TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'";
 
 /** Sends each request to the first server that can answer it. */
@@ -35,8 +37,10 @@ class Transport {
   #queue = [];
   /** @type {{ time: number, message: string, problem?: Problem }} */
   #outage = { time: -Infinity, message: '' };
-  /** Counts the times that a server was given up. */
+  /** Counts the times that a server was given up. One that only refuses new work counts if another accepts it. */
   failovers = 0;
+  /** The value of `failovers` at the last successful request. */
+  recovered = 0;
 
   /**
    * @param {readonly string[]} urls
@@ -91,9 +95,9 @@ class Transport {
    * @param {SendOptions} options
    * @returns {Promise<Answer & Problem>}
    */
-  async #send(method, path, secret, parameters, { deadline, signal, background = false }) {
+  async #send(method, path, secret, parameters, { deadline, promise, signal, background = false }) {
     const body = parameters && JSON.stringify(parameters);
-    const headers = await this.headers(secret);
+    const headers = await this.headers(secret, promise);
     if (body) Object.assign(headers, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) });
     const failures = [];
     let problem;
@@ -102,14 +106,18 @@ class Transport {
       const exchange = { method, path, headers, body, timeoutMs: this.#timeoutBefore(deadline), signal, background };
       const { status, answer, failure, untrusted } = await server.exchange(exchange);
       signal?.throwIfAborted();
-      if (answer && status < 300) return answer;
+      if (answer && status < 300) {
+        if (failures.length > 0) this.failovers++;
+        this.recovered = this.failovers;
+        return answer;
+      }
       const tooOld = answer?.parameter === 'kind';
-      if (answer && status < 500 && !tooOld) throw errorOf(answer);
+      if (answer && (status < 500 || answer.reason === 'retired') && !tooOld) throw errorOf(answer);
       if (tooOld || untrusted || status === MISDIRECTED_REQUEST) permanent++;
       problem = answer ?? problem;
       failures.push(`${server.url}: ${tooOld ? TOO_OLD : (failure ?? answer?.detail ?? `status ${status}`)}`);
       server.distrust();
-      this.failovers++;
+      if (status !== SERVICE_UNAVAILABLE) this.failovers++;
       this.#first = (this.#servers.indexOf(server) + 1) % this.#servers.length;
     }
     const message = failures.join('; ');
@@ -134,10 +142,17 @@ class Transport {
     return token;
   }
 
-  /** @param {string} secret */
-  async headers(secret) {
+  /**
+   * @param {string} secret
+   * @param {number | undefined} promise
+   */
+  async headers(secret, promise) {
     const token = await this.token();
-    return { ...(secret && { 'Flom-Lease': secret }), ...(token && { Authorization: `Bearer ${token}` }) };
+    return {
+      ...(secret && { 'Flom-Lease': secret }),
+      ...(promise !== undefined && { 'Flom-Promise': promise }),
+      ...(token && { Authorization: `Bearer ${token}` }),
+    };
   }
 }
 

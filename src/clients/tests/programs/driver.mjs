@@ -29,6 +29,17 @@ async function work(lock) {
   emit('held', { token: String(token), elements, shown: inspect([client, lock], { depth: 9, showHidden: true }) });
   for (let next = await nextCommand(); next.command !== 'leave'; next = await nextCommand()) {
     if (next.command === 'fail') throw new Error('the job failed');
+    if (next.command === 'block') {
+      emit('blocking');
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, next.ms);
+      emit('unblocked', { held: !signal.aborted });
+      continue;
+    }
+    if (next.command === 'extend') {
+      await lock.extend(next.holdMs);
+      emit('extended');
+      continue;
+    }
     const { offsetMs } = next;
     Date.now = () => wallClock() + offsetMs;
     if (!signal.aborted) emit('clock-set', { held: true });

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import ctypes
 import json
 import logging
 import re
@@ -56,6 +57,15 @@ def work(held: flomd.HeldLock) -> None:
     while (command := json.loads(input()))["command"] != "leave":
         if command["command"] == "fail":
             raise RuntimeError("the job failed")
+        if command["command"] == "block":
+            emit("blocking")
+            ctypes.PyDLL(None).usleep(command["ms"] * 1000)  # The call keeps the interpreter lock.
+            emit("unblocked", held=held.is_held())
+            continue
+        if command["command"] == "extend":
+            held.extend(command["holdMs"] / 1000)
+            emit("extended")
+            continue
         set_clock(command["offsetMs"] / 1000)
         if held.is_held():
             emit("clock-set", held=True)

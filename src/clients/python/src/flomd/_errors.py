@@ -69,7 +69,7 @@ def error_of(problem: dict[str, Any]) -> FlomdError:
             purpose = f" for {holder['reason']!r}" if "reason" in holder else ""
             detail = f"{holder['resource']!r} is held by {holder['client']!r}{purpose}"
         return LockBusyError(detail, problem)
-    if kind == "request-over":
+    if kind == "request-over" or problem.get("reason") == "retired":
         return LockLostError(detail, problem)
     if kind in ("lease-over", "no-such-lease"):
         return LockLostError("the server no longer has the lease", {**problem, "reason": "lease-over"})

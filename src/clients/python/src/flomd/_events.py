@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import contextlib
 import os
+import select
 import socket
 import struct
+import time
 from collections.abc import Callable, Iterator
 from urllib.parse import quote
 
@@ -16,47 +18,84 @@ from ._support import Deadline
 CHECK_INTERVAL = 0.25
 # The server sends a heartbeat at least every 15 seconds.
 MAX_SILENCE = 20.0
+# How often, and for how long each time, another thread lets the reader work on events that have arrived.
+CATCH_UP_TURNS = 40
+CATCH_UP_PAUSE = 0.005
 
 
-def read_events(
-    transport: Transport,
-    secret: str,
-    attachment: int | None,
-    is_wanted: Callable[[], bool],
-    on_event: Callable[[str, Json], None],
-) -> None:
-    """Report the kind and the data of each event. The kind of a heartbeat is empty.
+class EventStream:
+    """One thread reads the stream, and others can wait until it has dealt with what has arrived."""
 
-    Raises:
-        OSError: The stream is refused, has failed or is no longer wanted, or requests have moved to another server.
-    """
-    server, failovers = transport.server, transport.failovers
-    with server.connect(transport.timeout) as stream, _closed_only_by_reset(stream):
+    def __init__(self, transport: Transport, is_wanted: Callable[[], bool]) -> None:
+        self._transport = transport
+        self._is_wanted = is_wanted
+        self._socket: socket.socket | None = None
+        self._is_busy = False
 
-        def receive(size: int) -> bytes:
-            silence = Deadline(MAX_SILENCE)
-            while is_wanted() and failovers == transport.failovers and not silence.passed():
+    def read(self, headers: str, attachment: int | None, on_event: Callable[[str, Json], None]) -> None:
+        """Report the kind and the data of each event. The kind of a heartbeat is empty.
+
+        Raises:
+            OSError: The stream is refused, has failed or is no longer wanted, or requests have moved to another server.
+        """
+        server, failovers = self._transport.server, self._transport.failovers
+        with server.connect(self._transport.timeout) as stream, _closed_only_by_reset(stream):
+            path = "/events?renew=false"
+            if attachment and os.name == "posix":
+                host, port = stream.getsockname()[:2]
+                path += "&attach=" + quote(f"{attachment}@{host}:{port}")
+            stream.settimeout(CHECK_INTERVAL)
+            connection = Connection(stream, lambda size: self._receive(stream, size, failovers))
+            status = connection.request(server.message("GET", path, headers))
+            if status != 200:
+                raise OSError(f"status {status}")
+            self._socket = stream
+            try:
+                _split(connection.pieces(), on_event)
+            finally:
+                self._socket = None
+
+    def catch_up(self) -> None:
+        with contextlib.suppress(OSError, ValueError):  # The reader may close the socket at any time.
+            for _ in range(CATCH_UP_TURNS):
+                stream = self._socket
+                if not stream or not (_is_readable(stream, 0) or self._is_busy):
+                    return
+                time.sleep(CATCH_UP_PAUSE)
+
+    def _receive(self, stream: socket.socket, size: int, failovers: int) -> bytes:
+        silence = Deadline(MAX_SILENCE)
+        while self._is_wanted():
+            self._is_busy = False
+            # A failed request alone is no reason to leave, because the server may be about to send its promise.
+            is_stale = self._transport.recovered > failovers or silence.passed()
+            if _is_readable(stream, 0 if is_stale else CHECK_INTERVAL):
+                self._is_busy = True
                 with contextlib.suppress(socket.timeout):
                     return stream.recv(size)
-            raise OSError("the stream was given up")
+            elif is_stale:
+                break
+        raise OSError("the stream was given up")
 
-        path = "/events?renew=false"
-        if attachment and os.name == "posix":
-            host, port = stream.getsockname()[:2]
-            path += "&attach=" + quote(f"{attachment}@{host}:{port}")
-        stream.settimeout(CHECK_INTERVAL)
-        connection = Connection(stream, receive)
-        status = connection.request(server.message("GET", path, transport.headers(secret)))
-        if status != 200:
-            raise OSError(f"status {status}")
-        rest = b""
-        for piece in connection.pieces():
-            *complete, rest = (rest + piece).split(b"\n\n")
-            if len(rest) > MAX_HEAD_BYTES:
-                raise OSError("an event is too long")
-            for event in complete:
-                fields = {name: value for name, _, value in (line.partition(b": ") for line in event.split(b"\n"))}
-                on_event(fields.get(b"event", b"").decode(), parse(fields.get(b"data", b"")) or {})
+
+def _split(pieces: Iterator[bytes], on_event: Callable[[str, Json], None]) -> None:
+    rest = b""
+    for piece in pieces:
+        *complete, rest = (rest + piece).split(b"\n\n")
+        if len(rest) > MAX_HEAD_BYTES:
+            raise OSError("an event is too long")
+        for event in complete:
+            fields = {name: value for name, _, value in (line.partition(b": ") for line in event.split(b"\n"))}
+            on_event(fields.get(b"event", b"").decode(), parse(fields.get(b"data", b"")) or {})
+
+
+def _is_readable(stream: socket.socket, timeout: float) -> bool:
+    """Prefer poll(), because select() refuses descriptors above 1023."""
+    if not hasattr(select, "poll"):
+        return bool(select.select([stream], [], [], timeout)[0])
+    poll = select.poll()
+    poll.register(stream, select.POLLIN)
+    return bool(poll.poll(timeout * 1000))
 
 
 @contextlib.contextmanager

@@ -6,11 +6,12 @@ import math
 import os
 import threading
 import time
+from collections.abc import Callable
 
 from ._errors import LockLostError, UnavailableError
 from ._http import Json
 from ._request import Request, in_lane
-from ._support import duration, log, pauses
+from ._support import Deadline, duration, log, pauses
 
 
 class HeldLock:
@@ -89,8 +90,15 @@ class HeldLock:
             raise ValueError(f"hold must be a positive number of seconds, not {hold!r}")
         self.check()
         deadline = request.hold_deadline(hold)
+        timeout = Deadline(request.service.timeout - (time.monotonic() - since))
+        search = Deadline(request.service.search_time)
+
+        def may_retry() -> bool:
+            self.check()
+            return not timeout.passed() or (self._lease.validity.is_promised() and not search.passed())
+
         try:
-            self._send("PUT", {**request.terms.resource, "hold": duration(hold)}, since, request.service.timeout)
+            self._send("PUT", {**request.terms.resource, "hold": duration(hold)}, since, may_retry)
         except LockLostError as error:
             self._lease.lose(request.number, str(error.reason), str(error), error.detail)
         self.check()
@@ -98,9 +106,15 @@ class HeldLock:
             request.hold = deadline
 
     def _end(self) -> bool:
+        """Stop holding the lock. Return whether the caller must send the release."""
         if os.getpid() != self._pid or not self._released.acquire(blocking=False):
             return False
         self._lease.check(self._request)
+        if self._lease.awaits_restart():
+            self._request.abandon()
+            if self._request.loss:
+                raise self._request.loss
+            return False
         self._lease.releasing.add(self._request.number)
         self._lease.remove(self._request.number)
         return True
@@ -108,15 +122,20 @@ class HeldLock:
     def _release(self, since: float) -> None:
         request, failures = self._request, self._lease.transport.failures
         answer: Json = {}
+        give_up = since + request.service.timeout
+
+        def is_urgent() -> bool:
+            return not request.loss and not self._lease.validity.is_promised()
+
         try:
-            answer = self._send("DELETE", None, since, 0 if request.loss else request.service.timeout)
+            answer = self._send("DELETE", None, since, lambda: is_urgent() and time.monotonic() < give_up)
         except LockLostError as error:
             raise request.loss or request.lost_error("lease-over", str(error), error.detail) from None
         except BaseException as error:
             request.abandon()
             if not isinstance(error, Exception):
                 raise
-            if not request.loss:
+            if is_urgent():
                 log.warning("the lock %s could not be released, and stays taken for now: %s", request.label, error)
         finally:
             self._lease.releasing.discard(request.number)
@@ -128,13 +147,13 @@ class HeldLock:
         if "forgotten" in answer and failures == self._lease.transport.failures:
             raise request.lost_error("revoked", "the server no longer has it")
 
-    def _send(self, method: str, parameters: Json | None, since: float, timeout: float) -> Json:
-        give_up, backoff = since + timeout, pauses()
+    def _send(self, method: str, parameters: Json | None, since: float, may_retry: Callable[[], bool]) -> Json:
+        backoff = pauses()
         while True:
             try:
                 return self._lease.send(method, f"/locks/{self._request.number}", parameters, since)
             except UnavailableError:
-                if time.monotonic() >= give_up:
+                if not may_retry():
                     raise
             time.sleep(next(backoff))
             since = time.monotonic()

@@ -26,6 +26,7 @@ MAX_CONNECTIONS = 8
 # The share of the timeout that a server has for its answer, however close the deadline is.
 MIN_TIMEOUT_SHARE = 0.2
 MISDIRECTED_REQUEST = 421
+SERVICE_UNAVAILABLE = 503
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
 UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
 _TOKEN = re.compile("[!-~]+")
@@ -73,13 +74,15 @@ class Transport:
     Attributes:
         server: The server that is tried first.
         failures: Counts the failed exchanges, after each of which a request may have been sent again.
-        failovers: Counts the times that a server was given up.
+        failovers: Counts the times that a server was given up. One that only refuses new work does not count, unless
+            another one accepts it.
+        recovered: The value of ``failovers`` at the last successful request.
     """
 
     def __init__(self, servers: list[Server], token: str | Callable[[], str] | None, timeout: float) -> None:
         self.server = servers[0]
         self.timeout = timeout
-        self.failures = self.failovers = 0
+        self.failures = self.failovers = self.recovered = 0
         self._servers = servers
         self._token = token
         self._outage: tuple[float, str, Json] = (-math.inf, "", {})
@@ -97,6 +100,7 @@ class Transport:
         parameters: Json | None,
         since: float | None,
         deadline: Deadline | None = None,
+        promise: int | None = None,
     ) -> Json:
         """Try each server once. All requests of the API are idempotent, so callers may repeat them.
 
@@ -104,20 +108,23 @@ class Transport:
             since: When the caller began to wait for its turn. If all servers have failed since then, so does this
                 request, because the timeouts of a long queue would add up. None bypasses the queue.
             deadline: When the caller needs the answer. Attempts become shorter as it approaches.
+            promise: The highest promise that the client has given up.
         """
         if since is None:
-            return self._send(method, path, secret, parameters, deadline)
+            return self._send(method, path, self.headers(secret, promise), parameters, deadline)
         self._permits.get()
         try:
             when, message, problem = self._outage
             if when > since:
                 raise UnavailableError(message, problem)
-            return self._send(method, path, secret, parameters, deadline)
+            return self._send(method, path, self.headers(secret, promise), parameters, deadline)
         finally:
             self._permits.put(None)
 
-    def headers(self, secret: str) -> str:
+    def headers(self, secret: str, promise: int | None) -> str:
         headers = f"Flom-Lease: {secret}\r\n" if secret else ""
+        if promise is not None:
+            headers += f"Flom-Promise: {promise}\r\n"
         token = self._token() if callable(self._token) else self._token
         if not token:
             return headers
@@ -125,8 +132,7 @@ class Transport:
             raise ValueError("the token must consist of visible ASCII characters")
         return f"{headers}Authorization: Bearer {token.strip()}\r\n"
 
-    def _send(self, method: str, path: str, secret: str, parameters: Json | None, deadline: Deadline | None) -> Json:
-        headers = self.headers(secret)
+    def _send(self, method: str, path: str, headers: str, parameters: Json | None, deadline: Deadline | None) -> Json:
         failures: list[str] = []
         problem: Json = {}
         permanent = 0
@@ -136,7 +142,7 @@ class Transport:
             try:
                 status, content = self._exchange(server, request, self._timeout_before(deadline))
             except OSError as error:
-                failure = str(error) or repr(error)
+                status, failure = 0, str(error) or repr(error)
                 permanent += isinstance(error, ssl.SSLCertVerificationError)
             else:
                 answer = parse(content)
@@ -146,18 +152,20 @@ class Transport:
                 elif not answer:
                     failure = f"status {status}, which is not a flomd response"
                 elif status < 300:
+                    self.failovers += bool(failures)
+                    self.recovered = self.failovers
                     return answer
                 elif answer.get("parameter") == "kind":
                     failure, problem = TOO_OLD, answer
                     permanent += 1
-                elif status < 500:
+                elif status < 500 or answer.get("reason") == "retired":
                     raise error_of(answer)
                 else:
                     failure, problem = answer.get("detail", f"status {status}"), answer
             log.debug("%s: %s", server.url, failure)
             failures.append(f"{server.url}: {failure}")
             self._distrust(server)
-            self.failovers += 1
+            self.failovers += status != SERVICE_UNAVAILABLE
             self.server = self._servers[(self._servers.index(server) + 1) % len(self._servers)]
         message = "; ".join(failures)
         if permanent == len(failures):

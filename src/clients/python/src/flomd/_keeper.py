@@ -5,15 +5,17 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 
-from ._events import read_events
+from ._events import EventStream
 from ._http import Json
 from ._lease import Claim, Lease
 from ._support import Deadline, log, pauses
+from ._validity import Resumption
 
 # Timers stand still while the host sleeps, so the clocks are checked at least this often.
 MAX_CHECK_INTERVAL = 1.0
 # How often a failed renewal is repeated, and how often waiters poll while there is no event stream.
 RETRY_INTERVAL = 0.25
+RESTART_RETRY_INTERVAL = 1.0
 # With more waiters than this, one renewal a second polls for all of them.
 MAX_POLLING_WAITERS = 4
 # How long the first request waits for the event stream, so that even an immediate crash is detected.
@@ -24,13 +26,15 @@ IDLE_TIME = 10.0
 class Keeper:
     """Watches the clocks, renews the lease and reads its events, with one thread each, until the lease is idle.
 
-    All threads start before a lock is requested, and survive any error. The stream only saves time, because each
-    renewal compares the client's requests with the server's.
+    All threads start before a lock is requested, and survive any error. The stream brings the promise of a stopping
+    server. Otherwise it only saves time, because each renewal compares the client's requests with the server's.
     """
 
     def __init__(self, lease: Lease, attaches: bool) -> None:
         self._lease = lease
         self._attaches = attaches
+        self.stream = EventStream(lease.transport, lambda: not self._stopped.is_set())
+        self._resumption: Resumption | None = None
         self._has_stream = False
         self._stream_tried = threading.Event()
         self._renew_now = threading.Event()
@@ -72,7 +76,7 @@ class Keeper:
         pause = MAX_CHECK_INTERVAL if self._has_stream and lease.last_number > 1 else RETRY_INTERVAL
         for claim in list(lease.held.values()):
             lease.check(claim)
-            pause = min(pause, claim.hold.remaining(), lease.validity.remaining())
+            pause = min(pause, claim.hold.remaining(), lease.validity.end.remaining())
         while lease.unreported:
             _report(lease.unreported.pop(0))
         for claim in list(lease.stopping.values()):
@@ -84,7 +88,7 @@ class Keeper:
         lease.changed.wait(max(pause, 0))
 
     def _poll_without_stream(self) -> None:
-        if self._has_stream or not self._poll.passed():
+        if self._has_stream or self._lease.awaits_restart() or not self._poll.passed():
             return
         waiting = list(self._lease.waiting)
         if len(waiting) > MAX_POLLING_WAITERS:
@@ -100,7 +104,7 @@ class Keeper:
             if self._last_number != lease.last_number:
                 self._last_number, self._idle_end = lease.last_number, Deadline(IDLE_TIME)
             is_needed = (
-                lease.held or lease.waiting or lease.releasing or (lease.orphans and not lease.validity.passed())
+                lease.held or lease.waiting or lease.releasing or (lease.orphans and not lease.validity.end.passed())
             )
             if not lease.unreported and (lease.is_over or (not is_needed and self._idle_end.passed())):
                 self._stop()
@@ -110,21 +114,20 @@ class Keeper:
         if self._renew_now.wait(max(min(self._renewal.remaining(), MAX_CHECK_INTERVAL), 0)):
             self._renew_now.clear()
             self._renewal = Deadline(0)
-        if self._stopped.is_set():
+        if self._stopped.is_set() or (lease.last_failure and not self._renewal.passed()):
             return
         try:
             if self._renewal.passed():
                 self._renewal = Deadline(lease.ttl / 3)
-                if lease.held or lease.waiting:
+                if lease.held or lease.waiting or self._resumption:
                     self._renew()
-            for number in list(lease.orphans):
-                lease.send("DELETE", f"/locks/{number}")
-                lease.orphans.discard(number)
+            lease.release_orphans()
         except Exception as error:
             if lease.last_failure is None:
                 log.info("the lease was not renewed: %s", error)
             lease.last_failure = error
-            self._renewal = Deadline(min(RETRY_INTERVAL, lease.ttl / 20))
+            pause = RESTART_RETRY_INTERVAL if lease.awaits_restart() else min(RETRY_INTERVAL, lease.ttl / 20)
+            self._renewal = Deadline(pause)
             # The oldest waiter reports a long outage.
             lease.wake(min(list(lease.waiting), default=0))
         else:
@@ -134,7 +137,13 @@ class Keeper:
         """Renew the lease, and catch up on missed events. The list of losses is not enough, because it is bounded."""
         lease = self._lease
         held, waiting = set(lease.held), set(lease.waiting)
-        answer = lease.send("PUT", "", deadline=lease.validity)
+        resumption, given_up, sent = self._resumption, lease.validity.given_up, Deadline(0)
+        answer = lease.send("PUT", "", deadline=lease.validity.end)
+        if resumption and resumption is self._resumption:
+            lease.validity.give_up(resumption, sent)
+        if lease.validity.given_up != given_up:
+            lease.changed.set()
+            self._renew_now.set()
         for lost in answer.get("lost", ()):
             lease.lose(lost["number"], lost["reason"], lost.get("detail", lost["reason"]), lost.get("detail"))
         if "held" not in answer:
@@ -152,18 +161,32 @@ class Keeper:
         lease = self._lease
         lease.attachments += 1
         attachment = lease.attachments if self._attaches else None
+        heard, recovered = lease.validity.heard, lease.transport.recovered
         try:
-            read_events(lease.transport, lease.secret, attachment, lambda: not self._stopped.is_set(), self._on_event)
+            headers = lease.transport.headers(lease.secret, lease.validity.given_up)
+            self.stream.read(headers, attachment, lambda kind, event: self._on_event(kind, event, heard))
         except Exception as error:
             log.debug("no event stream: %s", error)
+        self._resumption = None
         if self._has_stream:
             # The server may have stopped, so ask until one answers.
             self._has_stream = False
             self._renew_now.set()
         self._stream_tried.set()
-        self._stopped.wait(min(next(self._reconnects), MAX_CHECK_INTERVAL if lease.last_failure else IDLE_TIME))
+        is_urgent = lease.last_failure or lease.validity.is_promised()
+        pause = Deadline(min(next(self._reconnects), RESTART_RETRY_INTERVAL if is_urgent else IDLE_TIME))
+        while not pause.passed() and not self._stopped.wait(min(pause.remaining(), RETRY_INTERVAL)):
+            if lease.transport.recovered != recovered:
+                self._reconnects = pauses(IDLE_TIME)
+                return
 
-    def _on_event(self, kind: str, event: Json) -> None:
+    def _on_event(self, kind: str, event: Json, heard_before: int) -> None:
+        validity = self._lease.validity
+        if kind == "promised":
+            self._resumption = None
+            validity.promise(event["promise"], event["graceMs"] / 1000)
+        elif kind == "resumed" and (event["promise"] or validity.is_promised()):
+            self._resumption = Resumption(event["promise"], heard_before)
         if not self._has_stream:
             self._has_stream = True
             self._reconnects = pauses(IDLE_TIME)

@@ -7,10 +7,15 @@ import math
 import secrets
 import threading
 from collections.abc import Callable
+from typing import TYPE_CHECKING
 
 from ._errors import LockLostError
 from ._http import Json, Transport
-from ._support import SAFETY_MARGIN, Deadline, duration
+from ._support import Deadline, duration
+from ._validity import Validity
+
+if TYPE_CHECKING:
+    from ._keeper import Keeper
 
 NEVER = Deadline(math.inf)
 
@@ -56,14 +61,14 @@ class Lease:
         self.transport = transport
         self.ttl = ttl
         self.secret = secrets.token_urlsafe(24)
-        self.validity = Deadline(0)
+        self.validity = Validity(ttl)
         self.waiting: dict[int, Claim] = {}
         self.held: dict[int, Claim] = {}
         self.stopping: dict[int, Claim] = {}
         self.releasing: set[int] = set()
         self.orphans: set[int] = set()
         self.unreported: list[Claim] = []
-        self.keeper: object = None
+        self.keeper: Keeper | None = None
         self.changed = threading.Event()
         self.last_number = self.attachments = self.notices = 0
         self.last_failure: BaseException | None = None
@@ -81,16 +86,26 @@ class Lease:
         deadline: Deadline | None = None,
     ) -> Json:
         """Send a request. Its success proves that the lease was renewed, at the earliest when it was sent."""
-        validity = Deadline(self.ttl * (1 - SAFETY_MARGIN))
+        sent = Deadline(0)
+        promise = self.validity.given_up if (method, path) == ("PUT", "") else None
         try:
-            answer = self.transport.send(method, path, self.secret, parameters, since, deadline)
+            answer = self.transport.send(method, path, self.secret, parameters, since, deadline, promise)
         except LockLostError as error:
             if error.reason == "lease-over":
                 self.end(error.detail)
             raise
-        if validity.remaining() > self.validity.remaining():
-            self.validity = validity
+        self.validity.renew(sent)
         return answer
+
+    def release_orphans(self, since: float | None = None) -> None:
+        for number in list(self.orphans):
+            if number in self.orphans:
+                self.send("DELETE", f"/locks/{number}", None, since)
+                self.orphans.discard(number)
+
+    def awaits_restart(self) -> bool:
+        """Return whether the server has announced its stop, and no other one answers."""
+        return self.last_failure is not None and self.validity.is_promised()
 
     def wait_parameters(self, wait: float, owner: str) -> Json:
         if self.max_wait is None:
@@ -98,7 +113,7 @@ class Lease:
         return {"wait": duration(self.max_wait if wait == math.inf else wait)}
 
     def is_usable(self) -> bool:
-        return not self.is_over and (self.keeper is not None or not self.validity.passed())
+        return not self.is_over and (self.keeper is not None or not self.validity.end.passed())
 
     def add(self, claim: Claim) -> bool:
         """Register a new request. Return whether the lease has a keeper."""
@@ -111,7 +126,7 @@ class Lease:
     def grant(self, claim: Claim, notices: int) -> bool:
         """Accept a grant, unless a notice of a loss may have overtaken it, or it is too old to be renewed in time."""
         with self.mutex:
-            if notices != self.notices or self.validity.remaining() <= self.ttl / 3:
+            if notices != self.notices or self.validity.end.remaining() <= self.ttl / 3:
                 return False
             if self.waiting.pop(claim.number, None):
                 self.held[claim.number] = claim
@@ -128,9 +143,17 @@ class Lease:
         """Read the clocks, and record the loss if the lock may have expired."""
         if claim.hold is not NEVER and claim.hold.passed():
             self.lose(claim.number, "expired", "its hold time has expired")
-        elif self.validity.passed():
+        elif self._has_expired():
             cause = self.last_failure or "the process may have been suspended"
             self.lose(claim.number, "not-renewed", f"its lease was not renewed in time ({cause})")
+
+    def _has_expired(self) -> bool:
+        if not self.validity.end.passed():
+            return False
+        # A promise may have arrived while the process was busy or suspended.
+        if keeper := self.keeper:
+            keeper.stream.catch_up()
+        return self.validity.end.passed()
 
     def lose(self, number: int, reason: str, explanation: str, detail: str | None = None) -> None:
         with self.mutex:

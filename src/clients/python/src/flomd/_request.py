@@ -52,6 +52,7 @@ class Request(Claim):
         self._backoff = pauses()
         self._has_reached_server = False
         self._is_withdrawn = False
+        self._follows_orphans = self._releases_orphans = False
 
     def run(self) -> Request:
         woken: queue.SimpleQueue[None] = queue.SimpleQueue()
@@ -111,6 +112,8 @@ class Request(Claim):
         """Leave the queue, or release the lock if it has just been granted."""
         if lease := self.lease:
             self.abandon()
+            if lease.awaits_restart():
+                return
             with contextlib.suppress(Exception):
                 lease.send("DELETE", f"/locks/{self.number}", None, since)
                 lease.orphans.discard(self.number)
@@ -130,13 +133,16 @@ class Request(Claim):
             return self._ask(lease, since)
         except LockBusyError as error:
             self._unregister()
-            if error.reason != "timed-out" or self.terms.wait != math.inf:
+            if error.reason == "busy" and self._follows_orphans and not self._releases_orphans:
+                # The holder may be a lock that this process has already released.
+                self._releases_orphans = True
+            elif error.reason != "timed-out" or self.terms.wait != math.inf:
                 raise
         except RefusedError as error:
             if not lease or not self._adapt(lease, error.parameter):
                 raise
         except LockLostError as error:
-            if error.reason not in ("lease-over", "released", "forgotten"):
+            if error.reason not in ("lease-over", "released", "forgotten", "retired"):
                 raise
             self._unregister()
             return self._endure(error, since)
@@ -145,6 +151,9 @@ class Request(Claim):
         return 0
 
     def _ask(self, lease: Lease, since: float) -> float | None:
+        if self._releases_orphans:
+            lease.release_orphans(since)
+        self._follows_orphans = bool(lease.orphans)
         terms, notices = self.terms, lease.notices
         wait = min(terms.wait, max(self._wait_end.remaining(), 0.001))
         # Each repetition restarts the hold time, so it counts from this moment.
@@ -177,7 +186,7 @@ class Request(Claim):
             if self._wait_end.passed() or (not self._has_reached_server and self._search_end.passed()):
                 self.abandon()
                 raise UnavailableError(str(failure), failure._problem) from None
-            if not self._has_warned:
+            if not self._has_warned and not (self.lease and self.lease.validity.is_promised()):
                 self._has_warned = True
                 log.warning("still waiting for %s: %s", self.label, failure)
         return next(self._backoff)

@@ -33,6 +33,14 @@ class Deadline:
     def passed(self) -> bool:
         return self.remaining() <= 0
 
+    def plus(self, seconds: float) -> Deadline:
+        later = Deadline.__new__(Deadline)
+        later._monotonic, later._wall = self._monotonic + seconds, self._wall + seconds
+        return later
+
+    def or_later(self, other: Deadline) -> Deadline:
+        return other if other.remaining() > self.remaining() else self
+
 
 class Lane:
     """Runs functions in order on a daemon thread, which exits when it is idle. They must not raise."""

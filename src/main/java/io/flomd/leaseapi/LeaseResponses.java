@@ -355,7 +355,10 @@ record LeaseResponses(EngineClock clock) {
                         "under: " + (details == null ? "the held lock does not cover the request" : details));
             default ->
                 refusal == Refusal.RETIRED
-                        ? shuttingDown()
+                        ? ApiProblem.because(
+                                ProblemType.NOT_READY,
+                                reason,
+                                "the request left the queue because a server was shutting down; retry with a higher request number")
                         : ApiProblem.because(
                                 ProblemType.BUSY,
                                 reason,

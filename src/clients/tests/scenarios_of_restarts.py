@@ -1,0 +1,204 @@
+"""Scenarios for the promise of a server that stops in an orderly way. Each pause is the length of an outage."""
+
+from __future__ import annotations
+
+import json
+import time
+
+from promiser import Promiser
+from proxy import Delay, Forward, Response, drop_request, drop_response, respond
+from scenarios import await_waiter
+from service import TIMEOUT, eventually
+from stage import DRIVERS, SHORT_TTL_MS, Program, Stage, scenario
+
+TTL = SHORT_TTL_MS / 1000
+NOT_READY = {"type": "urn:flomd:problem:not-ready", "detail": "the server is shutting down"}
+
+
+def connect(stage: Stage, tls: bool = False) -> tuple[Promiser, Program]:
+    server = stage.enter_context(Promiser(stage.service.port, stage.new_tls() if tls else None))
+    stage.callback(server.shutdown)
+    stage.proxies.append(server)
+    return server, stage.driver(url=server.url, ttlMs=SHORT_TTL_MS, caFile=str(stage.folder / "ca.pem") if tls else "")
+
+
+def hold(stage: Stage, tls: bool = False, **options: object) -> tuple[Promiser, Program]:
+    server, driver = connect(stage, tls)
+    driver.enter(stage.name, **options)
+    eventually("a stream and its renewal", lambda: server.streams and server.given_up)
+    return server, driver
+
+
+def expect_usual_loss(driver: Program) -> None:
+    cut_off = time.time()
+    assert driver.expect_loss("not-renewed")["time"] < cut_off + TTL
+
+
+@scenario()
+def a_holder_lives_through_two_restarts_with_few_requests(stage: Stage) -> None:
+    server, driver = hold(stage)
+
+    def restart(promise: int) -> None:
+        before, began = len(server.seen), time.monotonic()
+        server.stop(promise)
+        time.sleep(TTL)
+        assert len(server.seen) - before <= time.monotonic() - began + 5
+        server.start(promise)
+        eventually("the confirmation", lambda: promise in server.given_up)
+
+    restart(3)
+    restart(7)
+    driver.leave()
+    assert stage.is_free()
+    assert "warning" not in stage.output().lower()
+
+
+@scenario()
+def a_holder_stops_before_the_promise_ends_if_the_server_returns_too_late(stage: Stage) -> None:
+    began = time.time()
+    server, driver = hold(stage)
+    server.stop(1, 15_000)
+    stopped = time.time()
+    assert began + 13.5 <= driver.expect_loss("not-renewed")["time"] < stopped + 15
+
+
+@scenario()
+def a_promise_after_a_reported_loss_does_not_revive_the_lock(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.always = drop_request
+    driver.expect("lost", reason="not-renewed")
+    server.announce(1)
+    server.start(1)
+    driver.send("block", ms=500)
+    driver.expect("blocking")
+    driver.expect("unblocked", held=False)
+
+
+@scenario()
+def a_promise_that_was_never_heard_is_given_up_and_its_late_notice_is_ignored(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.end_stream()
+    server.start(4)
+    eventually("the confirmation", lambda: 4 in server.given_up)
+    server.stop(4)
+    expect_usual_loss(driver)
+
+
+@scenario()
+def a_promise_is_given_up_even_if_the_answer_to_that_is_lost(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.stop(1)
+    server.always = lambda forward: drop_response(forward) if 1 in server.given_up else forward()
+    server.outstanding = 1
+    eventually("the confirmation", lambda: 1 in server.given_up)
+    expect_usual_loss(driver)
+
+
+@scenario()
+def a_promise_is_kept_without_a_stream_that_could_bring_the_next_one(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.announce(1)
+    server.await_renewals(2)
+    server.always = drop_request
+    time.sleep(TTL)
+    driver.leave()
+    assert set(server.given_up) == {0}
+
+
+@scenario()
+def a_late_answer_does_not_give_up_the_promise_of_a_second_stop(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.stop(1)
+    server.outstanding = 1
+    eventually("a new stream", lambda: len(server.streams) > 1)
+    server.await_renewals(2)
+
+    def stop_again(forward: Forward) -> Response:
+        server.stop(2)
+        time.sleep(0.5)
+        return forward()
+
+    server.once("renew", stop_again)
+    time.sleep(TTL + 2)
+    driver.leave()
+    assert 2 not in server.given_up
+
+
+@scenario()
+def a_promise_is_heard_after_requests_have_begun_to_fail(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.outstanding = None
+    server.once("renew", respond(503, json.dumps(NOT_READY)))
+    server.await_renewals(2)
+    server.always = drop_request
+    server.await_renewals(4)
+    server.announce(1)
+    time.sleep(TTL)
+    driver.leave()
+
+
+def promise_during_long_call(server: Promiser, driver: Program) -> None:
+    driver.send("block", ms=SHORT_TTL_MS)
+    driver.expect("blocking")
+    time.sleep(1)
+    server.stop(1)
+    driver.expect("unblocked", held=True)
+    driver.leave()
+
+
+@scenario()
+def a_promise_that_arrives_during_a_long_call_is_read_before_a_loss_is_declared(stage: Stage) -> None:
+    promise_during_long_call(*hold(stage))
+
+
+@scenario()
+def a_promise_that_arrives_during_a_long_call_is_also_read_through_tls(stage: Stage) -> None:
+    promise_during_long_call(*hold(stage, tls=True))
+
+
+@scenario(*DRIVERS)
+def a_release_during_a_restart_is_delivered_later_and_does_not_make_the_lock_busy(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.stop(1)
+    server.await_renewals(4)
+    driver.leave()
+    assert not stage.is_free()
+    # The release in the background hangs, so the next request overtakes it.
+    delay = Delay()
+    server.once("release", delay.request)
+    assert delay.reached.wait(TIMEOUT)
+    server.start(None)
+    driver.enter(stage.name, waitMs=0)
+    server.always = drop_request
+    driver.leave()
+    server.start(1)
+    eventually("the release", stage.is_free)
+    assert "could not be released" not in stage.output()
+
+
+@scenario()
+def the_hold_time_applies_during_a_restart(stage: Stage) -> None:
+    server, driver = hold(stage, holdMs=SHORT_TTL_MS + 3000)
+    server.stop(1)
+    driver.expect_loss("expired")
+
+
+@scenario()
+def an_extension_waits_for_the_end_of_a_restart(stage: Stage) -> None:
+    server, driver = hold(stage, holdMs=120_000)
+    server.stop(1)
+    driver.send("extend", holdMs=600_000)
+    time.sleep(12)
+    server.start(1)
+    driver.expect("extended")
+
+
+@scenario(*DRIVERS)
+def a_waiter_that_a_restart_has_retired_asks_again_with_a_new_number(stage: Stage) -> None:
+    rival = stage.rival()
+    server, driver = connect(stage)
+    server.retired.add("1")
+    driver.request(stage.name)
+    await_waiter(stage)
+    rival.release()
+    driver.expect("held")
