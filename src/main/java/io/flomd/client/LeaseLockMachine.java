@@ -374,10 +374,9 @@ final class LeaseLockMachine {
         return wasUnanswered;
     }
 
-    /** Whether the request was sent before this time and has not been answered yet. */
-    boolean isUnansweredSince(long momentNanos) {
-        Message oldest = unanswered.peek();
-        return state == State.SENT && oldest != null && oldest.nanos - momentNanos < 0;
+    /** Whether a message on the current connection has not been answered yet. */
+    boolean awaitsReply() {
+        return !unanswered.isEmpty();
     }
 
     /** Fails a request that is still pending. Returns false if it was already granted or refused. */

@@ -129,6 +129,10 @@ final class LeaseRequest {
     }
 
     void onAnswer(LockAnswer answer, LeaseReplyAttributes attributes, long nowNanos) {
+        if (answer.step() == LockAnswer.LATER && machine.awaitsReply()) {
+            // The reply will say the same. On a new connection, only the reply has the fencing token.
+            return;
+        }
         for (Effect effect : machine.onAnswer(answer, attributes)) {
             switch (effect) {
                 case SEND -> resend();
