@@ -156,6 +156,9 @@ flom:
     # Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs
     # from that of the majority. Allowed: 0s to 7d
     check-interval: 10m
+    # How long the clients of a persistent server or a node keep their locks after it was stopped with SIGTERM. Their
+    # jobs continue for nine tenths of this time. It must be at least 1m, or 0s to promise nothing. Allowed: 0s to 24h
+    restart-grace: 5m
     # When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older entries. The
     # value is capped at 1/16 of the heap. Allowed: 65536 to 1073741824
     snapshot-bytes: 16777216

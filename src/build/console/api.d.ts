@@ -13,6 +13,7 @@ interface Client {
   command?: string;
   pid?: number;
   leaseUntil?: string;
+  promisedUntil?: string;
   keptUntil?: string;
 }
 

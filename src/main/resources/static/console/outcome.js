@@ -31,7 +31,7 @@ export function outcome({ holder, outcome: known }) {
 }
 
 /** @param {Holder} holder */
-const isConnection = ({ client }) => !client?.leaseUntil && !client?.keptUntil;
+const isConnection = ({ client }) => !client?.leaseUntil && !client?.keptUntil && !client?.promisedUntil;
 
 /**
  * @param {number} number

@@ -4,7 +4,7 @@ import { openAccess } from './access.js';
 import { clientName, person } from './clients.js';
 import { confirm } from './confirm.js';
 import { closeDialog, openDialog } from './dialog.js';
-import { count, counted } from './format.js';
+import { count, counted, left } from './format.js';
 import { outcome } from './outcome.js';
 import { since } from './parts.js';
 import { claim, requestedName, siblings } from './requests.js';
@@ -34,10 +34,20 @@ function releaseLock(token) {
         <dt>Hold time</dt><dd>${since(grant.holder.since)}</dd>
         <dt>Token</dt><dd class="long quiet">${token}</dd>
       </dl>
-      ${outcome(grant)}`,
+      ${absence(grant.holder.client)}${outcome(grant)}`,
     act: (reason) => /** @type {Promise<{next: Waiter[]}>} */ (ask(path, { reason }, { method: 'DELETE' })),
     done: ({ next }, grant) => (next.length ? `Released. Granted to ${names(next, grant?.wouldBeNext ?? [])}.` : 'Released.'),
   });
+}
+
+/**
+ * Warns that a client that has not returned after a restart cannot learn of a revocation.
+ *
+ * @param {Session['client'] | undefined} client
+ */
+function absence(client) {
+  return client?.promisedUntil ? html`<p role="alert"><strong>This client has not returned since its server stopped, and cannot be told.
+    Its jobs may run for another ${left(client.promisedUntil)}, beside the next holder.</strong></p>` : '';
 }
 
 /**
@@ -57,8 +67,8 @@ export function endSession(id) {
         <dt>Holds</dt><dd class="long">${some(holds, Boolean(next))}</dd>
         <dt>Waits for</dt><dd class="long">${some(awaits, Boolean(next))}</dd>
       </dl>
-      <p class="hint">${client.keptUntil ? 'The lock will be released before its keep time has elapsed.'
-    : `${client.leaseUntil ? 'The lease will be revoked' : 'The connection will be closed'}. Its locks will be released, and its waiting requests will be cancelled.`}
+      ${absence(client)}<p class="hint">${client.keptUntil ? 'The lock will be released before its keep time has elapsed.'
+    : `${client.leaseUntil ? 'The lease will be revoked' : client.promisedUntil ? 'The session will be revoked' : 'The connection will be closed'}. Its locks will be released, and its waiting requests will be cancelled.`}
         ${holds.some((lock) => lock.jobs) ? 'The jobs under its reservation will also lose their locks.' : ''}</p>`,
     act: (reason) => /** @type {Promise<{released: number}>} */ (ask(path, { reason }, { method: 'DELETE' })),
     done: (answer) => `Session ended, ${counted(answer.released, 'lock')} released.`,

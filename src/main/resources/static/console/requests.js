@@ -39,6 +39,9 @@ export function term(client, hasJobs = false) {
     if (Date.parse(client.keptUntil) <= now()) return tag(hasJobs ? 'kept until its jobs finish' : 'kept', 'The client no longer needs the lock.');
     return tag(`kept, free in ${left(client.keptUntil)}${hasJobs ? ' or later' : ''}`, `The client no longer needs the lock. It is kept until ${moment(client.keptUntil)}.`);
   }
+  if (client?.promisedUntil) {
+    return tag(`not returned, ${left(client.promisedUntil)} left`, 'The client has not returned since its server stopped. Its jobs may run for this long.');
+  }
   return client?.leaseUntil ? tag(`lease, ${left(client.leaseUntil)} left`, 'The lease expires after this time unless its client renews it.') : nothing;
 }
 

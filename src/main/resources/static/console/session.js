@@ -43,6 +43,7 @@ const facts = ({ client, since: start }) => [
   ['Address', client.address && `${visible(client.address)} (${client.transport})`],
   ['Machine ID', client.peerId && visible(client.peerId)],
   [client.transport === 'http' ? 'Opened' : 'Connected', html`${moment(start)} <span class="quiet">${since(start)} ago</span>`],
+  ['Restart', client.promisedUntil && `The client has not returned. Its jobs may run for another ${left(client.promisedUntil)}`],
   ['Lease', client.leaseUntil && `Expires in ${left(client.leaseUntil)}, unless the client renews it`],
 ];
 

@@ -72,11 +72,21 @@ public record Claim(
      *     microseconds since the epoch; null for other sessions
      */
     public record SessionClient(
-            SessionId session, SessionInfo info, @Nullable Long untilMicros) {
+            SessionId session, SessionInfo info, @Nullable Long untilMicros, boolean isAbsent) {
+        public SessionClient(SessionId session, SessionInfo info, @Nullable Long untilMicros) {
+            this(session, info, untilMicros, false);
+        }
+
         /** Returns the client, or null if the session is not on the page. */
         public static @Nullable SessionClient of(LockPage page, SessionId session) {
             SessionInfo info = page.sessions().get(session);
-            return info == null ? null : new SessionClient(session, info, untilMicros(page, session));
+            return info == null
+                    ? null
+                    : new SessionClient(
+                            session,
+                            info,
+                            untilMicros(page, session),
+                            page.absent().containsKey(session));
         }
 
         /**
@@ -84,7 +94,7 @@ public record Claim(
          * result is accurate only to about a second, and it shifts when the wall clock is changed.
          */
         public static @Nullable Long untilMicros(LockPage page, SessionId session) {
-            Long leftMicros = page.leases().get(session);
+            Long leftMicros = page.leases().getOrDefault(session, page.absent().get(session));
             return leftMicros == null ? null : page.view().atMicros() + leftMicros;
         }
 
@@ -94,6 +104,10 @@ public record Claim(
 
         public @Nullable String keptUntil() {
             return session.isKept() ? until() : null;
+        }
+
+        public @Nullable String promisedUntil() {
+            return isAbsent ? until() : null;
         }
 
         private @Nullable String until() {

@@ -124,6 +124,7 @@ final class JsonListing implements BiFunction<LockPages.Page, Boolean, String> {
         out.writeStringProperty("since", ApiJson.time(lock.sinceMicros()));
         writeIfPresent("node", page.node(claim));
         writeIfPresent("leaseUntil", who.leaseUntil());
+        writeIfPresent("promisedUntil", who.promisedUntil());
         writeIfPresent("keptUntil", who.keptUntil());
         out.writeEndObject();
     }

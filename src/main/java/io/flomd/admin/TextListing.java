@@ -128,7 +128,9 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
         }
         String left = left(Math.max(0, untilMicros - report.atMicros()) / 1_000_000);
         return (name == null ? "" : name + " ")
-                + (client.session().isKept() ? "(free in " + left + ")" : "(lease, " + left + " left)");
+                + (client.session().isKept()
+                        ? "(free in " + left + ")"
+                        : (client.isAbsent() ? "(not returned, " : "(lease, ") + left + " left)");
     }
 
     private static String left(long seconds) {

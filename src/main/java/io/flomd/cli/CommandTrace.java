@@ -9,6 +9,8 @@ import io.flomd.cli.terminal.Output;
 import io.flomd.cli.terminal.StandardStreams;
 import io.flomd.client.LockRequest;
 import io.flomd.text.EscapedText;
+import io.flomd.text.TimeWithUnit;
+import io.flomd.wire.FlomMessage;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -40,6 +43,9 @@ final class CommandTrace extends ServerContact {
     private final long mask;
     private final boolean verbose;
     private final boolean progress;
+    /** Whether the last message of a server was the promise before its stop. */
+    volatile boolean isServerRestarting;
+
     private final Output output;
     private final AtomicBoolean warnsOfHost;
     private final @Nullable OutputStream file;
@@ -115,6 +121,15 @@ final class CommandTrace extends ServerContact {
     @Override
     public boolean seesWaits() {
         return progress;
+    }
+
+    @Override
+    public void onServerRestarting(String server, Duration time) {
+        if (progress && !isServerRestarting) {
+            output.startErr("flom: server " + server + " is restarting; locks stay held if it returns within "
+                    + TimeWithUnit.of(time.toMillis()));
+        }
+        isServerRestarting = true;
     }
 
     @Override
@@ -217,6 +232,9 @@ final class CommandTrace extends ServerContact {
     @Override
     public void onReceived(Object message) {
         super.onReceived(message);
+        if (message instanceof FlomMessage.LockAnswer reply && reply.step() == FlomMessage.LockAnswer.FIRST) {
+            isServerRestarting = false;
+        }
 
         if (seesMessages()) {
             trace(MESSAGES, "flom_msg_deserialize: deserialized message is |" + message + "|");

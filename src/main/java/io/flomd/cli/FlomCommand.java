@@ -259,8 +259,8 @@ public final class FlomCommand {
             if (lock != null) {
                 printGrant(lock, settings);
             }
-            int status =
-                    new LockedCommandRunner(lock, settings, context, launcher, trace, mark).run(words, wordsBefore);
+            int status = new LockedCommandRunner(lock, settings, context, launcher, trace, mark)
+                    .run(client, words, wordsBefore);
             trace.step("disconnect");
             return status;
         }

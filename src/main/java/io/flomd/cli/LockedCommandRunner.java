@@ -14,8 +14,10 @@ import io.flomd.cli.terminal.ExitCase;
 import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.cli.terminal.Output;
 import io.flomd.cli.terminal.UrgentThread;
+import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
+import io.flomd.client.JobLocks;
 import io.flomd.client.LockLoss;
 import io.flomd.resource.ResourceName;
 import io.flomd.text.EscapedText;
@@ -92,7 +94,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         this.mark = mark;
     }
 
-    int run(List<String> words, int wordsBefore) throws InterruptedException {
+    int run(FlomClient client, List<String> words, int wordsBefore) throws InterruptedException {
         ChildCommand command = ChildCommand.of(words, settings.locks, locks(), settings.underKey, mark);
         SignalForwarding signals = context.ownsProcess()
                 ? SignalForwarding.begin(settings.ignoredSignals, output, launcher)
@@ -119,12 +121,22 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             }
             throw e;
         }
+        JobLocks.stayForServer(client);
+        signals.onTermination(new Leaving(client));
         boolean isRecorded = release(status);
         // Print after the release, so that a full stderr pipe cannot keep the lock held.
         if (launcher != null && launcher.isUnable()) {
             printUnable(words);
         }
         return isRecorded ? status : settings.status(ExitCase.LOST);
+    }
+
+    /** Stops waiting for a restarting server. */
+    private record Leaving(FlomClient client) implements Runnable {
+        @Override
+        public void run() {
+            JobLocks.stopStaying(client);
+        }
     }
 
     /** Waits until the command has exited or was terminated, and returns the exit status of flom. */
@@ -344,7 +356,8 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     private boolean recordsSuccess(int status) {
-        boolean records = settings.keepIf == KeepIf.SUCCESS;
+        // A restart of the server does not turn a success into a failure. The missing keep time is only reported.
+        boolean records = settings.keepIf == KeepIf.SUCCESS && !trace.isServerRestarting;
         for (ResourceName name : settings.resourceNames) {
             records |= name.isTransactional();
         }

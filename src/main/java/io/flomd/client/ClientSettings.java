@@ -46,7 +46,9 @@ public record ClientSettings(
         @Nullable ClientToken clientToken) {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(2);
+    /** This outlasts the default grace time of a restarting server. */
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(6);
+
     private static final Duration HEARTBEAT = Duration.ofSeconds(20);
     private static final Duration TRY_TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_IDLE_CONNECTIONS = 16;
@@ -380,7 +382,7 @@ public record ClientSettings(
         /**
          * Sets how long a request that may wait for its lock waits for a server: at its start, and again after its
          * server has failed. The request's own timeout still applies. With zero, the request fails as soon as no server
-         * is reachable. The default is 2 minutes.
+         * is reachable. The default is 6 minutes.
          */
         public Builder reconnectTimeout(Duration limit) {
             reconnectTimeout = limit;

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Operations for a framework that runs jobs in the client's process, and therefore knows when they end.
  *
- * <p><b>Internal:</b> public only for the Spring Boot starter.
+ * <p><b>Internal:</b> public only for the {@code flom} command and the Spring Boot starter.
  */
 public final class JobLocks {
     private JobLocks() {}
@@ -38,5 +38,18 @@ public final class JobLocks {
             });
         });
         return closed;
+    }
+
+    /**
+     * Makes {@link FlomClient#close} wait until a restarting server has stored the releases, or its promise ends. The
+     * locks would otherwise block other clients for the grace time.
+     */
+    public static void stayForServer(FlomClient client) {
+        client.stayForPromise();
+    }
+
+    /** Ends every wait for a restarting server. Call it only when all jobs have ended. */
+    public static void stopStaying(FlomClient client) {
+        client.stopStaying();
     }
 }

@@ -262,7 +262,7 @@ final class LeaseDriver implements LeaseSession.Environment {
         long limitNanos = Times.nanos(time.isZero() ? settings.closeTimeout() : settings.answerTimeout());
         long endNanos = System.nanoTime() + limitNanos;
         announce(now -> session.close(Times.millis(time), left, limitNanos, now));
-        changes.awaitUninterruptibly(() -> read(session::isAtRest), endNanos);
+        changes.awaitUninterruptibly(() -> read(session::isAtRest), null);
         Connection last = finished;
         if (last != null) {
             last.awaitEnd(Duration.ofNanos(endNanos - System.nanoTime()));

@@ -2,6 +2,7 @@ package io.flomd.client;
 
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseRequestAttributes;
+import io.flomd.wire.PromiseAttributes;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ abstract class LeaseLink {
      *
      * @param ttlMillis the new time to live; 0 ends the lease, and null renews it
      * @param attachment the number with which crash detection attaches the lease to this connection, or 0
+     * @param givenUp the highest promise on which the client no longer relies
      * @param coversLocks whether the state of every lock was sent on this connection before the message
      */
     record Message(
@@ -33,10 +35,16 @@ abstract class LeaseLink {
             String secret,
             @Nullable Long ttlMillis,
             long attachment,
+            long givenUp,
             boolean coversLocks,
             long sentNanos) {
-        LeaseRequestAttributes attributes() {
-            return LeaseRequestAttributes.ofLease(secret, ttlMillis);
+        /** Builds the message. The address is that of the connection if the lease is attached to it, or null. */
+        FlomMessage.LockRequest onWire(ClientSettings settings, @Nullable String address, @Nullable String process) {
+            LeaseRequestAttributes attributes = address == null
+                    ? LeaseRequestAttributes.ofLease(secret, ttlMillis)
+                    : LeaseRequestAttributes.ofAttached(secret, ttlMillis, attachment + "@" + address);
+            FlomMessage.LockRequest message = LeaseRpc.message(settings, attributes, process);
+            return purpose == Purpose.REVOKE ? message : message.promising(new PromiseAttributes(givenUp, null));
         }
     }
 

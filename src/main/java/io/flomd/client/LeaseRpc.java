@@ -25,18 +25,13 @@ record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) 
     /** Builds a message of a session. It attaches the lease to the connection if crash detection is on. */
     static FlomMessage.LockRequest onWire(ClientSettings settings, Connection connection, LeaseLink.Message asked) {
         String address = asked.attachment() > 0 && settings.crashDetection() ? connection.attach() : null;
-        if (address != null) {
-            FlomMessage.LockRequest attached = message(
-                    settings,
-                    LeaseRequestAttributes.ofAttached(
-                            asked.secret(), asked.ttlMillis(), asked.attachment() + "@" + address),
-                    settings.process());
-            // The original server exits on a long message.
-            if (connection.isFlomd() || Acquisition.fits(attached)) {
-                return attached;
-            }
+        FlomMessage.LockRequest message = asked.onWire(settings, address, settings.process());
+        // The original server exits on a long message.
+        if (connection.isFlomd() || Acquisition.fits(message)) {
+            return message;
         }
-        return message(settings, asked.attributes(), settings.process());
+        message = asked.onWire(settings, address, null);
+        return Acquisition.fits(message) ? message : asked.onWire(settings, null, null);
     }
 
     private LeaseReplyAttributes ask(LeaseRequestAttributes asked) {
@@ -158,7 +153,7 @@ record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) 
     }
 
     static FlomMessage.LockRequest message(
-            ClientSettings settings, LeaseRequestAttributes attributes, @Nullable String process) {
+            ClientSettings settings, @Nullable LeaseRequestAttributes attributes, @Nullable String process) {
         FlomMessage.LockRequest message = new FlomMessage.LockRequest(
                 settings.peerId(), NO_NAME, 0, false, 1, false, 0, false, process, null, attributes, null, null);
         boolean fits =

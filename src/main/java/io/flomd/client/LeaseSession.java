@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *          or the host has slept
  * OPEN     the connection ends                        OPEN     ask a server to renew
  * OPEN     a server confirms on a new connection      OPEN     send the state of all requests again
+ * OPEN     a stopping server promises                 OPEN     trust the grace time instead of the time to live
+ * OPEN     a server confirms a renewal after that     OPEN     give the promise up, and only then say so
  * OPEN     a renewal is due, and nobody used it       ENDING   ask the server to end the lease
  * OPEN     the trusted time passes                    IDLE     lose the locks, restart the waiting requests,
  *                                                              and end the lease once its holders have stopped
@@ -37,9 +39,7 @@ import org.jspecify.annotations.Nullable;
  * CLOSING  a server confirms it, or the time passes   CLOSED
  * </pre>
  *
- * <p>The client must stop relying on its locks before a server can give them to another client. It therefore measures
- * the lease from the moment when it <em>sent</em> the last confirmed renewal, and trusts only
- * {@linkplain SessionTimeout a part} of the time that the server granted. A lost lease is never revived.
+ * <p>{@link LeaseValidity} says how long the lease can be trusted. A lost lease is never revived.
  *
  * <p>The class has no clock, threads or sockets. The caller invokes {@link #onTime} before every other event, and at
  * {@link #dueNanos}. Not thread-safe.
@@ -85,8 +85,10 @@ final class LeaseSession implements LeaseLinks.Owner {
     private State state = State.IDLE;
     private String secret = "";
     private String server = "";
-    private long validUntilNanos = Times.NEVER;
-    private long stopByNanos;
+    private LeaseValidity validity = new LeaseValidity();
+    /** Whether the lease was opened by a server that {@code flom} has started. */
+    private boolean isOnTemporaryServer;
+
     private long renewalNanos;
     /** Whether the lease was needed since the last renewal or failed round. */
     private boolean isUsed;
@@ -100,6 +102,7 @@ final class LeaseSession implements LeaseLinks.Owner {
     private @Nullable LeaseLink attached;
     private long closeByNanos = Times.NEVER;
     private long finalTtlMillis;
+    private boolean staysForPromise;
 
     LeaseSession(ClientSettings settings, Failover failover, Environment environment) {
         this.environment = environment;
@@ -134,7 +137,7 @@ final class LeaseSession implements LeaseLinks.Owner {
     /** Returns how much longer the lease is certainly valid, or null if it is not open. */
     @Nullable
     Duration left(long nowNanos) {
-        return state != State.OPEN ? null : Duration.ofNanos(isConfirmed ? validUntilNanos - nowNanos : 0);
+        return state != State.OPEN ? null : Duration.ofNanos(isConfirmed ? validity.untilNanos() - nowNanos : 0);
     }
 
     /** Returns when {@link #onTime} has work, or {@link Times#NEVER}. */
@@ -145,7 +148,8 @@ final class LeaseSession implements LeaseLinks.Owner {
 
     @Override
     public long confirmByNanos() {
-        return Times.earlier(validUntilNanos, closeByNanos);
+        return Times.earlier(
+                validity.untilNanos(), staysForPromise && validity.isPromised() ? Times.NEVER : closeByNanos);
     }
 
     private long nextRenewalNanos() {
@@ -239,6 +243,19 @@ final class LeaseSession implements LeaseLinks.Owner {
         proceed(nowNanos);
     }
 
+    /** Makes {@link #close} wait for a server for as long as a promise holds. */
+    void stayForPromise() {
+        staysForPromise = true;
+    }
+
+    /** Reverts {@link #stayForPromise}, and gives up a lease that only a promise keeps alive. */
+    void stopStaying(long nowNanos) {
+        staysForPromise = false;
+        if (validity.isPromised()) {
+            onSilence(nowNanos);
+        }
+    }
+
     void onConnected(LeaseLink link, String address, int addressCount, long nowNanos) {
         link.server = address;
         link.addressCount = addressCount;
@@ -268,6 +285,8 @@ final class LeaseSession implements LeaseLinks.Owner {
             onFailure(link, Refusals.noLeases(link.server), nowNanos);
         } else if (reply.request() == 0 && answer.step() == LockAnswer.FIRST) {
             onLeaseReply(link, link.unanswered.remove(), reply, nowNanos);
+        } else if (reply.state().equals(LeaseReplyAttributes.PROMISED)) {
+            validity.onPromise(reply.promise(), reply.leftMillis(), nowNanos);
         } else if (link == links.current() && reply.request() == 0) {
             onEndedByServer(link, "has terminated the lease", nowNanos);
         } else if (link == links.current()) {
@@ -280,23 +299,21 @@ final class LeaseSession implements LeaseLinks.Owner {
             abandoned.remove(asked.secret());
         } else if (asked.purpose() == Purpose.FINISH) {
             end(LockLoss.CLOSED, link, nowNanos);
+        } else if (reply.isTemporary() && asked.purpose() == Purpose.RENEW && !isOnTemporaryServer) {
+            onFailure(link, Refusals.temporary(link.server), nowNanos);
         } else {
             switch (reply.state()) {
-                case "opened", "renewed" -> onConfirmed(link, asked, reply.leftMillis(), nowNanos);
+                case "opened", "renewed" -> onConfirmed(link, asked, reply, nowNanos);
                 case "no-lease", "lease-over" -> onEndedByServer(link, "no longer has the lease", nowNanos);
                 default -> onFailure(link, Refusals.ofLease(link.server, reply), nowNanos);
             }
         }
     }
 
-    private void onConfirmed(LeaseLink link, LeaseLink.Message asked, long leftMillis, long nowNanos) {
-        SessionTimeout timeout = SessionTimeout.ofMillis(leftMillis);
+    private void onConfirmed(LeaseLink link, LeaseLink.Message asked, LeaseReplyAttributes reply, long nowNanos) {
         long sinceNanos = asked.sentNanos();
-        long trustedUntil = sinceNanos + timeout.trustedNanos();
-        if (validUntilNanos == Times.NEVER || trustedUntil - validUntilNanos > 0) {
-            validUntilNanos = trustedUntil;
-            stopByNanos = sinceNanos + timeout.stoppedNanos();
-        }
+        validity.onRenewed(sinceNanos, reply.leftMillis());
+        isOnTemporaryServer = reply.isTemporary();
         double jitter = 1 + JITTER * secret.hashCode() / Integer.MAX_VALUE;
         renewalNanos = sinceNanos + (long) (SessionTimeout.ofMillis(ttlMillis).heartbeatNanos() * jitter);
         isConfirmed |= asked.coversLocks() && sinceNanos - wakeNanos >= 0;
@@ -305,6 +322,11 @@ final class LeaseSession implements LeaseLinks.Owner {
         if (links.onConfirmed(link, nowNanos)) {
             server = link.server;
             requests.attach(link, nowNanos);
+        }
+        // Only the server of the current connection will make the next promise. A session that stays needs the time.
+        boolean mayGiveUp = link == links.current() && !staysForPromise;
+        if (mayGiveUp && validity.giveUpPromise(reply.promise(), sinceNanos, nowNanos)) {
+            renewalNanos = nowNanos;
         }
         requests.onRenewed(nowNanos);
         proceed(nowNanos);
@@ -321,15 +343,16 @@ final class LeaseSession implements LeaseLinks.Owner {
 
     /** A lease without locks expires by itself, so it is worth no new connection. */
     private boolean hasFinalMessage() {
-        return links.isAnyConnected() || (validUntilNanos != Times.NEVER && !requests.isEmpty());
+        return links.isAnyConnected() || (validity.isKnown() && !requests.isEmpty());
     }
 
     @Override
     public void ask(LeaseLink link, long nowNanos) {
+        long givenUp = validity.givenUp();
         boolean isCurrent = link == links.current();
         if (isCurrent && secret() == null) {
             // The server handles messages in order, so its answer also confirms all releases.
-            link.ask(new LeaseLink.Message(Purpose.FINISH, secret, finalTtlMillis, 0, true, nowNanos));
+            link.ask(new LeaseLink.Message(Purpose.FINISH, secret, finalTtlMillis, 0, givenUp, true, nowNanos));
             return;
         } else if (!isCurrent) {
             revokeAbandoned(link, nowNanos);
@@ -339,16 +362,16 @@ final class LeaseSession implements LeaseLinks.Owner {
         attachment += link == attached ? 0 : 1;
         attached = link;
         link.ask(
-                validUntilNanos == Times.NEVER
-                        ? new LeaseLink.Message(Purpose.OPEN, secret, ttlMillis, attachment, false, nowNanos)
-                        : new LeaseLink.Message(Purpose.RENEW, secret, null, attachment, isCurrent, nowNanos));
+                !validity.isKnown()
+                        ? new LeaseLink.Message(Purpose.OPEN, secret, ttlMillis, attachment, givenUp, false, nowNanos)
+                        : new LeaseLink.Message(Purpose.RENEW, secret, null, attachment, givenUp, isCurrent, nowNanos));
     }
 
     /** A connection uses one lease at a time, so only a new one can end earlier leases. */
     private void revokeAbandoned(LeaseLink link, long nowNanos) {
         for (Map.Entry<String, Long> lease : abandoned.entrySet()) {
             if (Times.hasPassed(lease.getValue(), nowNanos)) {
-                link.ask(new LeaseLink.Message(Purpose.REVOKE, lease.getKey(), 0L, 0, false, nowNanos));
+                link.ask(new LeaseLink.Message(Purpose.REVOKE, lease.getKey(), 0L, 0, 0, false, nowNanos));
             }
         }
     }
@@ -389,6 +412,7 @@ final class LeaseSession implements LeaseLinks.Owner {
 
     /** Gives up a lease that may still exist. Until it is ended or expires, its locks block other clients. */
     private void onSilence(long nowNanos) {
+        long stopByNanos = validity.stopByNanos();
         boolean hasHolders = requests.hasHolders();
         abandoned.put(secret, hasHolders ? stopByNanos : nowNanos);
         if (abandoned.size() > MAX_ABANDONED) {
@@ -415,7 +439,7 @@ final class LeaseSession implements LeaseLinks.Owner {
 
     private void forgetLease(@Nullable LeaseLink finished) {
         state = state == State.CLOSING ? State.CLOSED : State.IDLE;
-        validUntilNanos = Times.NEVER;
+        validity = new LeaseValidity();
         closeByNanos = Times.NEVER;
         attached = null;
         links.closeAll(finished);

@@ -48,6 +48,7 @@ final class LockAcquirer {
     private final ServerCalls calls;
     private final ConnectionPool pool;
     private final Heartbeat heartbeat;
+    final Resumptions resumptions;
 
     @GuardedBy("this")
     private final Set<Connection> active = new LinkedHashSet<>();
@@ -58,6 +59,7 @@ final class LockAcquirer {
         this.calls = calls;
         this.pool = pool;
         this.heartbeat = heartbeat;
+        this.resumptions = new Resumptions(new ServerCalls(settings, observer));
     }
 
     /** Acquires the lock, retrying on other connections and servers until it is granted or finally refused. */
@@ -209,6 +211,10 @@ final class LockAcquirer {
             avoidServer(connection);
             throw e;
         } catch (ConnectionEndedException | FlomException e) {
+            if (e instanceof ConnectionEndedException ended && ended.end().isDraining()) {
+                // The connection is suspended, and keeps its other locks.
+                mustClose = pool.refused(connection, request.resource());
+            }
             calls.requireOpen();
             throw e;
         } finally {
@@ -274,7 +280,7 @@ final class LockAcquirer {
         calls.requireOpen();
         active.add(connection);
         if (!settings.heartbeat().isZero()) {
-            connection.enableHeartbeats();
+            connection.enableHeartbeats(resumptions);
         }
         heartbeat.watch();
     }

@@ -32,6 +32,15 @@ final class SessionClock {
         }
     }
 
+    /** Counts the grace time of a promise instead of the session timeout. A resumed session gets a new clock. */
+    void onPromise(long millis) {
+        timeout = SessionTimeout.ofPromise(millis);
+    }
+
+    long trustedUntilNanos() {
+        return confirmedNanos + timeout.trustedNanos();
+    }
+
     void onConfirmed(long sentNanos) {
         confirmedNanos = sentNanos;
     }

@@ -10,8 +10,9 @@ import io.flomd.client.transport.Times;
  * server counts from when it received that message, which is later.
  *
  * @param nanos for how long the server keeps the locks of a silent client, at least
+ * @param isPromise whether this is the grace time of a server that has stopped (ADR-28)
  */
-record SessionTimeout(long nanos) {
+record SessionTimeout(long nanos, boolean isPromise) {
     /**
      * The longest session timeout of a connection. It also applies if the server announces none. A cluster relies on
      * this limit when it releases the locks of a lost node.
@@ -23,8 +24,16 @@ record SessionTimeout(long nanos) {
     private static final double MARGIN_FRACTION = 0.1;
     private static final long MAX_MARGIN_NANOS = 1_000_000_000;
 
+    // A promise is long, so it leaves enough time to stop, but needs a larger allowance for clock drift.
+    private static final double TRUSTED_PART_OF_PROMISE = 0.9;
+    private static final double STOPPED_PART_OF_PROMISE = 0.95;
+
+    static SessionTimeout ofPromise(long millis) {
+        return new SessionTimeout(Times.nanosOfMillis(millis), true);
+    }
+
     static SessionTimeout ofMillis(long millis) {
-        return new SessionTimeout(Times.nanosOfMillis(millis));
+        return new SessionTimeout(Times.nanosOfMillis(millis), false);
     }
 
     /** Returns the time after which the next heartbeat or renewal is due. */
@@ -34,7 +43,7 @@ record SessionTimeout(long nanos) {
 
     /** Returns the time after which the client reports its locks as lost. */
     long trustedNanos() {
-        return (long) (TRUSTED_FRACTION * nanos);
+        return (long) ((isPromise ? TRUSTED_PART_OF_PROMISE : TRUSTED_FRACTION) * nanos);
     }
 
     /**
@@ -42,6 +51,8 @@ record SessionTimeout(long nanos) {
      * process to exit.
      */
     long stoppedNanos() {
-        return nanos - Math.min(MAX_MARGIN_NANOS, (long) (MARGIN_FRACTION * nanos));
+        return isPromise
+                ? (long) (STOPPED_PART_OF_PROMISE * nanos)
+                : nanos - Math.min(MAX_MARGIN_NANOS, (long) (MARGIN_FRACTION * nanos));
     }
 }

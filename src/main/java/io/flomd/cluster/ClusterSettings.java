@@ -19,6 +19,7 @@ import java.time.Duration;
  * @param setsZone whether the zone was configured explicitly, in which case it replaces the table's zone when this node
  *     becomes the leader
  * @param maxLevel the highest table level that this node allows
+ * @param restartGrace how long the clients of a stopping node keep their locks; 0 promises nothing
  * @param checkInterval the interval between consistency checks; 0 disables them
  * @param release the flomd release that this process runs. If this node raises the table level, nodes that do not
  *     support the new level show this release in their error messages
@@ -28,6 +29,7 @@ public record ClusterSettings(
         Duration lease,
         Duration renewInterval,
         Duration lossGrace,
+        Duration restartGrace,
         LockLimits limits,
         TableZone zone,
         boolean setsZone,
@@ -64,6 +66,11 @@ public record ClusterSettings(
             throw new IllegalArgumentException(
                     "a node name must have 1 to " + MAX_NAME_LENGTH + " characters, not " + name.length());
         }
+        if (!restartGrace.isZero() && restartGrace.toMinutes() < 1) {
+            throw new IllegalArgumentException(
+                    "flom.cluster.restart-grace is " + restartGrace.toMillis()
+                            + " ms, but must be 0s or at least 1m, because a client that misses the promise needs time to stop");
+        }
         if (renewInterval.toMillis() < 1 || lease.compareTo(renewInterval.multipliedBy(RENEWALS_IN_LEASE)) < 0) {
             throw new IllegalArgumentException("a lease of " + lease.toMillis() + " ms is shorter than "
                     + RENEWALS_IN_LEASE + " renewals of " + renewInterval.toMillis()
@@ -91,7 +98,17 @@ public record ClusterSettings(
      */
     public ClusterSettings ofMember(String id) {
         return new ClusterSettings(
-                id, lease, renewInterval, lossGrace, limits, zone, setsZone, maxLevel, checkInterval, release);
+                id,
+                lease,
+                renewInterval,
+                lossGrace,
+                restartGrace,
+                limits,
+                zone,
+                setsZone,
+                maxLevel,
+                checkInterval,
+                release);
     }
 
     /**

@@ -135,6 +135,12 @@ final class ClusterState {
         if (level >= LockTable.LEVEL_5) {
             table.releases.read(in);
         }
+        if (level >= LockTable.LEVEL_6) {
+            for (KnownNode node : table.nodes) {
+                node.isStopping = in.readBoolean();
+                node.hasPromised = in.readBoolean();
+            }
+        }
         in.expectEnd();
         table.locks = LockTable.restore(segments);
         return table;
@@ -165,6 +171,12 @@ final class ClusterState {
         nodes.forEach(node -> node.write(out));
         if (locks.level() >= LockTable.LEVEL_5) {
             releases.write(out);
+        }
+        if (locks.level() >= LockTable.LEVEL_6) {
+            for (KnownNode node : nodes) {
+                out.writeBoolean(node.isStopping);
+                out.writeBoolean(node.hasPromised);
+            }
         }
         Stream<byte[]> ofLocks = StreamSupport.stream(Spliterators.spliteratorUnknownSize(locks.segments(), 0), false);
         return Stream.concat(Stream.of(Segment.of(out)), ofLocks).iterator();
@@ -393,6 +405,8 @@ final class ClusterState {
             }
             lose(node);
             node.epoch = epoch;
+            node.isStopping &= node.process == process;
+            node.hasPromised &= node.isStopping;
             node.process = process;
             node.open = true;
             node.level = level;
@@ -440,6 +454,15 @@ final class ClusterState {
             KnownNode node = nodeInEpoch(number, epoch);
             if (node != null) {
                 endEpoch(node, true);
+            }
+        }
+
+        @Override
+        public void onDeparture(int number, long epoch, boolean isStopping, boolean hasPromised) {
+            KnownNode node = nodeInEpoch(number, epoch);
+            if (node != null && locks.level() >= LockTable.LEVEL_6) {
+                node.isStopping |= isStopping;
+                node.hasPromised = hasPromised;
             }
         }
 

@@ -29,6 +29,8 @@ final class EntryOperations {
     // These operations require table level 5.
     private static final int CLOSE_NODE = 11;
     private static final int SET_LOSS_GRACE = 12;
+    // This operation requires table level 6.
+    private static final int DEPARTURE = 13;
 
     private EntryOperations() {}
 
@@ -57,6 +59,9 @@ final class EntryOperations {
          * Ends an epoch whose clients the node has disconnected in an orderly way, which shortens their grace period.
          */
         void onCloseNode(int node, long epoch);
+
+        /** A node reports its {@link Departure}. */
+        void onDeparture(int node, long epoch, boolean isStopping, boolean hasPromised);
 
         /** Sets the {@linkplain ClusterSettings#lossGrace grace period} for nodes that are lost from now on. */
         default void onSetLossGrace(long graceMicros) {
@@ -154,6 +159,14 @@ final class EntryOperations {
         out.writeLong(epoch);
     }
 
+    static void writeDeparture(SnapshotWriter out, int node, long epoch, boolean isStopping, boolean hasPromised) {
+        out.writeByte(DEPARTURE);
+        out.writeInt(node);
+        out.writeLong(epoch);
+        out.writeBoolean(isStopping);
+        out.writeBoolean(hasPromised);
+    }
+
     static void writeSetLossGrace(SnapshotWriter out, long graceMicros) {
         out.writeByte(SET_LOSS_GRACE);
         out.writeLong(graceMicros);
@@ -220,6 +233,7 @@ final class EntryOperations {
                 case BAR_NODE -> handler.onBarNode(in.readText(), in.readText());
                 case RECOVER -> handler.onRecover(in.readLong());
                 case CLOSE_NODE -> handler.onCloseNode(in.readInt(), in.readLong());
+                case DEPARTURE -> handler.onDeparture(in.readInt(), in.readLong(), in.readBoolean(), in.readBoolean());
                 case SET_LOSS_GRACE -> handler.onSetLossGrace(in.readLong());
                 default -> throw in.damaged("unknown entry part kind " + kind);
             }

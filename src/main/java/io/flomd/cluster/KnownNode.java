@@ -35,6 +35,11 @@ final class KnownNode {
     /** Who removed the node from the cluster, and why; empty if it was not removed. */
     String removal = "";
 
+    /** See {@link Departure}. This field and the next are stored from table level 6 on. */
+    boolean isStopping;
+
+    boolean hasPromised;
+
     KnownNode(String id, int number) {
         this.id = id;
         this.number = number;

@@ -35,6 +35,11 @@ final class MessageValidator implements EntryOperations.Handler {
     }
 
     @Override
+    public void onDeparture(int node, long epoch, boolean isStopping, boolean hasPromised) {
+        urgent = true;
+    }
+
+    @Override
     public void onRenew(int node, long epoch, long sentMicros) {
         // A heartbeat is not urgent: it can wait for the next entry.
     }

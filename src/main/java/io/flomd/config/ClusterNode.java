@@ -142,6 +142,7 @@ final class ClusterNode implements AutoCloseable {
                 cluster.nodeLease(),
                 cluster.renewInterval(),
                 ClusterSettings.LOSS_GRACE,
+                cluster.restartGrace(),
                 limits,
                 ZoneTables.of(locking.zone()),
                 !locking.timeZone().isEmpty(),

@@ -45,6 +45,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     release supports. To be able to roll back, set this to the current level before you upgrade.
  * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
  *     its table differs from that of the majority.
+ * @param restartGrace How long the clients of a persistent server or a node keep their locks after it was stopped with
+ *     SIGTERM. Their jobs continue for nine tenths of this time. It must be at least 1m, or 0s to promise nothing.
  * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older
  *     entries. The value is capped at 1/16 of the heap.
  */
@@ -79,6 +81,9 @@ public record ClusterProperties(
 
         @DefaultValue("10m") @DurationMin(seconds = 0) @DurationMax(days = 7)
         Duration checkInterval,
+
+        @DefaultValue("5m") @DurationMin(seconds = 0) @DurationMax(hours = 24)
+        Duration restartGrace,
 
         @DefaultValue("16777216") @Range(min = 65_536, max = 1_073_741_824)
         long snapshotBytes) {

@@ -191,7 +191,8 @@ class ListenerConfiguration {
                 access,
                 shutdown,
                 fatalErrors,
-                discovery.advertisedAddress());
+                discovery.advertisedAddress(),
+                ProcessSettings.isStartedByFlom());
         meters.gauge(LockMeters.ANSWERS_PENDING, listener::pendingAnswerBytes);
         return listener;
     }

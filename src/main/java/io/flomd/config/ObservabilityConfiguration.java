@@ -14,6 +14,7 @@ import io.flomd.observability.LockTraces;
 import io.flomd.observability.Meters;
 import io.flomd.observability.ServiceStatus;
 import io.flomd.server.FlomServer;
+import io.flomd.table.LockTable;
 import io.flomd.table.model.TableLimit;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
@@ -42,6 +43,12 @@ class ObservabilityConfiguration {
     @Bean
     LockTableGauges lockTableGauges(Meters meters, LockEngine engine, SlewingClock clock) {
         meters.gauge(LockMeters.CLOCK_DIFFERENCE, () -> clock.differenceMicros() / MICROS);
+        meters.gauge(
+                LockMeters.SESSIONS_ABSENT,
+                () -> engine.query(LockTable::absence).sessions());
+        meters.gauge(
+                LockMeters.PROMISES_REMAINING,
+                () -> engine.query(LockTable::absence).longestMicros() / MICROS);
         return new LockTableGauges(meters, engine::counts, clock, System::nanoTime);
     }
 

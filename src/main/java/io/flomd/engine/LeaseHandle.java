@@ -42,6 +42,9 @@ public interface LeaseHandle extends AutoCloseable {
     /** See {@link io.flomd.table.model.LeaseCommand.Deliver}. */
     void deliver(long number, Delivery delivery);
 
+    /** Declares that the client understands the promise of a stopping server. Calls after one get no answer. */
+    void acceptPromises();
+
     Validity validity();
 
     /** Closes this handle. The lease itself stays open. */

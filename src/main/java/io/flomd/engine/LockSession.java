@@ -2,7 +2,9 @@ package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.SessionId;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,16 @@ public interface LockSession {
      * @param rollback whether the value of a transactional sequence is issued again
      */
     void release(ResourceName resource, boolean rollback);
+
+    /**
+     * Declares that the client understands the promise of a stopping server.
+     *
+     * @param key is called, on any thread, just before the promise is made. Later commands of the session are dropped
+     */
+    void acceptPromises(Supplier<LeaseKey> key);
+
+    /** See {@link io.flomd.table.model.LockCommand.Resume}. */
+    void resume(LeaseKey key, long promise, long attempt);
 
     /** Returns whether effects may be sent to the client. Unlike the other methods, this one is thread-safe. */
     Validity validity();

@@ -52,7 +52,7 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                         "streamLeaseEvents",
                         "Stream the lease's events; the lease is renewed while the stream is read")
                 .role(Role.CLIENT)
-                .header(LeaseParameters.SECRET)
+                .header(LeaseParameters.SECRET, LeaseParameters.PROMISE)
                 .takes(LeaseParameters.RENEW, LeaseParameters.ATTACH)
                 .problems(
                         ProblemType.NO_SUCH_LEASE,
@@ -66,10 +66,11 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                     boolean renews = request.find(LeaseParameters.RENEW).orElse(true);
                     LeaseAttachment attachment =
                             request.find(LeaseParameters.ATTACH).orElse(null);
+                    Long givenUp = request.find(LeaseParameters.PROMISE).orElse(null);
                     return polls.limit(LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
                             .subscribeOn(Schedulers.fromExecutor(loop))
-                            .flatMapMany(reply ->
-                                    attached(events(key, loop, reply, renews), key, attachment, request.channel())));
+                            .flatMapMany(reply -> attached(
+                                    events(key, loop, reply, renews, givenUp), key, attachment, request.channel())));
                 });
     }
 
@@ -86,17 +87,24 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
     /**
      * Returns the lease's future events. The first heartbeat is sent only after the subscription is in place, so a
      * client that has seen it misses no event.
+     *
+     * @param givenUp the highest promise that the client has given up, or null if it accepts none
      */
-    private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now, boolean renews) {
+    private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now, boolean renews, @Nullable Long givenUp) {
         LeaseResponses.requireOpen(now);
         long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_PER_TTL, MAX_SILENCE.toMillis()));
-        return Flux.<SessionEffect>create(sink -> open(key, loop, sink, renewalMillis, renews ? null : now))
+        // This is read before the stream can get a promise of this server, which the client must not give up.
+        long outstanding = givenUp == null ? 0 : engine.endPromise(key.session(), givenUp);
+        return Flux.<SessionEffect>create(
+                        sink -> open(key, loop, sink, renewalMillis, renews ? null : now, givenUp != null))
+                .filter(effect -> givenUp != null || !(effect instanceof LockEffect.Promised))
                 .filter(effect -> renews || isNews(effect))
                 .onBackpressureBuffer(MAX_UNREAD)
                 .publishOn(Schedulers.fromExecutor(loop))
                 .concatMap(effect -> recordDelivery(effect, new GrantDelivery(engine, key, loop), renews))
                 .takeWhile(effect -> !isUnknown(effect))
-                .map(this::text)
+                .map(effect ->
+                        effect instanceof LockEffect.Resumed ? promise("resumed", outstanding, null) : text(effect))
                 .takeUntil(text -> text.startsWith("event: ended"));
     }
 
@@ -144,11 +152,16 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
             EventLoop loop,
             FluxSink<SessionEffect> sink,
             long renewalMillis,
-            @Nullable LeaseReply heartbeat) {
+            @Nullable LeaseReply heartbeat,
+            boolean acceptsPromises) {
         LeaseHandle handle = engine.leaseHandle(key, sink::next);
         if (handle == null) {
             sink.error(LeaseResponses.notReady());
             return;
+        }
+        if (acceptsPromises) {
+            sink.next(new LockEffect.Resumed(key.session(), null));
+            handle.acceptPromises();
         }
         Future<?> renewals = loop.scheduleWithFixedDelay(
                 heartbeat == null ? handle::renew : () -> sink.next(heartbeat),
@@ -179,6 +192,8 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
             return lost(expired.request(), expired.resource(), "expired", LeaseStatus.EXPIRED);
         } else if (effect instanceof LockEffect.Revoked revoked) {
             return lost(revoked.request(), revoked.resource(), revoked.reason(), LeaseStatus.REVOKED);
+        } else if (effect instanceof LockEffect.Promised promised) {
+            return promise("promised", promised.promise(), promised.graceMicros() / 1_000);
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             return event("ended", null, null, ended.reason() == null ? MeterNames.of(ended.end()) : ended.reason());
         }
@@ -190,14 +205,21 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                 "granted",
                 null,
                 new LeaseModel.LeaseEvent(
-                        ClientRequest.numberOf(number), name.text(), Long.toString(token), element, null, null));
+                        ClientRequest.numberOf(number),
+                        name.text(),
+                        Long.toString(token),
+                        element,
+                        null,
+                        null,
+                        null,
+                        null));
     }
 
     private static String event(
             String kind, @Nullable Long number, @Nullable String resource, @Nullable String reason) {
         Long ofClient = number == null ? null : ClientRequest.numberOf(number);
         return ServerSentEvents.format(
-                kind, null, new LeaseModel.LeaseEvent(ofClient, resource, null, null, reason, null));
+                kind, null, new LeaseModel.LeaseEvent(ofClient, resource, null, null, reason, null, null, null));
     }
 
     private static String lost(long number, ResourceName name, String reason, LeaseStatus loss) {
@@ -205,6 +227,18 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                 "lost",
                 null,
                 new LeaseModel.LeaseEvent(
-                        ClientRequest.numberOf(number), name.text(), null, null, reason, MeterNames.of(loss)));
+                        ClientRequest.numberOf(number),
+                        name.text(),
+                        null,
+                        null,
+                        reason,
+                        MeterNames.of(loss),
+                        null,
+                        null));
+    }
+
+    private static String promise(String kind, long number, @Nullable Long graceMillis) {
+        return ServerSentEvents.format(
+                kind, null, new LeaseModel.LeaseEvent(null, null, null, null, null, null, number, graceMillis));
     }
 }

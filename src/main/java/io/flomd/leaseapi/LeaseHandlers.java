@@ -35,6 +35,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                         .answer(HttpStatus.OK, "The lease already existed", LeaseModel.Lease.class)
                         .answersOnEventLoop(this::open),
                 ofLease(ApiRoute.put(LEASE, "renewLease", "Renew the lease, but do not open it"))
+                        .header(LeaseParameters.PROMISE)
                         .body()
                         .answer(HttpStatus.OK, "The lease was renewed", LeaseModel.Lease.class)
                         .answersOnEventLoop(this::renew),
@@ -72,6 +73,9 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
 
     private Mono<ApiRoute.Reply> renew(ApiRequest request) {
         LeaseCall call = LeaseCall.of(engine, clock, request);
+        request.find(LeaseParameters.PROMISE)
+                .filter(number -> number > 0)
+                .ifPresent(number -> engine.endPromise(call.key().session(), number));
         return call.ask(LeaseHandle::renew)
                 .flatMap(reply -> ClientRequest.lost(call).flatMap(lost -> {
                     LeaseView view = engine.query(table -> table.lease(call.key()));

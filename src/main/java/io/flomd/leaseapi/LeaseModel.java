@@ -120,6 +120,8 @@ final class LeaseModel {
      *     learn whether it has all of them
      * @param reason reason for a refusal or for the loss of a lock or lease
      * @param loss how a lock was lost: revoked, expired or parent-ended
+     * @param promise number of a promise; 0 if the lease has none
+     * @param graceMs how long a promise keeps the lease after each renewal
      */
     record LeaseEvent(
             @Nullable Long number,
@@ -127,7 +129,9 @@ final class LeaseModel {
             @Nullable String token,
             @Nullable String element,
             @Nullable String reason,
-            @Nullable String loss) {}
+            @Nullable String loss,
+            @Nullable Long promise,
+            @Nullable Long graceMs) {}
 
     record EndedLease(String session) {}
 

@@ -118,6 +118,12 @@ final class LeaseParameters {
             "With false, the stream does not keep the lease alive, and omits what a response has already reported",
             List.of(true, false));
 
+    static final ApiParameter<Long> PROMISE = ApiParameter.number(
+            "Flom-Promise",
+            "Accepts the promises of a stopping server, and gives up those up to this number",
+            0,
+            Long.MAX_VALUE);
+
     static final ApiParameter<LeaseAttachment> ATTACH = ApiParameter.form(
             "attach",
             "Makes an orderly close of this connection mean that the client has crashed",

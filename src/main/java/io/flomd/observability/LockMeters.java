@@ -55,6 +55,9 @@ public enum LockMeters implements MeterDocumentation {
             "Leases that were closed by the client, revoked by an operator or retired at shutdown, whose holder crashed, or that timed out "
                     + "while holding locks (vanished) or while holding none (expired)",
             Tag.REASON),
+    SESSIONS_ABSENT("flom.sessions.absent", GAUGE, "Sessions whose clients have not returned after a restart"),
+    PROMISES_REMAINING(
+            "flom.promises.remaining", GAUGE, "seconds", "How much longer the jobs of absent sessions may run"),
     RESOURCES("flom.resources", GAUGE, "Resources in the lock table", Tag.TYPE),
     CONNECTIONS("flom.connections", GAUGE, "Open connections", Tag.TRANSPORT),
     CONNECTIONS_ACCEPTED("flom.connections.accepted", COUNTER, "Accepted connections", Tag.TRANSPORT),

@@ -129,7 +129,11 @@ public final class LockTableMeters implements EngineObserver {
     }
 
     private boolean isCountedHere(@Nullable SessionId session, Set<SessionId> orphans) {
-        if (session == null || session.isLease() || session.isKept() || orphans.contains(session)) {
+        if (session == null
+                || session.isLease()
+                || session.isKept()
+                || session.isAbsent()
+                || orphans.contains(session)) {
             return isLocalCommand;
         }
         return node == EVERY_NODE || session.nodeId() == node;

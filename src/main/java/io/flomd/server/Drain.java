@@ -1,6 +1,7 @@
 package io.flomd.server;
 
 import io.flomd.observability.Meters;
+import io.flomd.table.LockTable;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +16,8 @@ import org.springframework.context.SmartLifecycle;
  * Shuts a server down gracefully. New connections are rejected, waiting requests are refused, and holders get time to
  * finish. When the last holder is done or the timeout expires, the application exits and logs the clients that it had
  * to disconnect. Clients of other cluster nodes are not affected.
+ *
+ * <p>After a signal, a persistent server then promises the remaining clients that they keep their locks (ADR-28).
  *
  * <p>A drain starts in one of three ways: {@link #begin} on request of a client or operator, {@link #stop} when Spring
  * shuts down after a signal, or {@link #drainClients} when this node is to leave its cluster. They may overlap in any
@@ -39,6 +42,9 @@ public final class Drain implements SmartLifecycle {
     /** Time allowed for sending refusals to waiting clients, even if the drain timeout is zero. */
     private static final long ANSWER_MILLIS = 1000;
 
+    /** Time allowed for storing and sending the promises. It includes an election. */
+    private static final long PROMISE_MILLIS = 5000;
+
     private final FlomServer server;
     private final Duration timeout;
     private final Meters meters;
@@ -48,6 +54,8 @@ public final class Drain implements SmartLifecycle {
     private boolean begun;
     private volatile long beginNanos;
     private volatile boolean isImmediate;
+    /** Whether a requested drain has ended. Nobody expects such a server back, so it promises nothing. */
+    private volatile boolean isRetired;
     /** Whether {@link #drainClients} has disconnected all clients while the application keeps running. */
     private volatile boolean clientsDisconnected;
     /** Whether the shutdown of the application is scheduled or under way. */
@@ -81,7 +89,10 @@ public final class Drain implements SmartLifecycle {
             if (!timeout.isZero()) {
                 over.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
             }
-            over.thenRun(shutdown);
+            over.thenRun(() -> {
+                isRetired = true;
+                shutdown.run();
+            });
         }
     }
 
@@ -160,7 +171,21 @@ public final class Drain implements SmartLifecycle {
         long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
         await(answered, ANSWER_MILLIS);
         await(finished, Math.max(0, timeout.toMillis() - spentMillis));
+        if (!isRetired) {
+            promise();
+        }
         logRemainingHolders();
+    }
+
+    private void promise() {
+        CompletableFuture<Void> promised = server.promise();
+        await(promised, PROMISE_MILLIS);
+        int absent = server.conversations.engine().query(LockTable::absence).sessions();
+        if (!promised.isDone()) {
+            LOG.warn("the promises were not confirmed within {} ms, so clients may lose their locks", PROMISE_MILLIS);
+        } else if (absent > 0) {
+            LOG.info("{} clients keep their locks until they return (flom.cluster.restart-grace)", absent);
+        }
     }
 
     private void logRemainingHolders() {

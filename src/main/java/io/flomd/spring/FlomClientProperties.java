@@ -26,7 +26,7 @@ import org.springframework.boot.convert.DurationUnit;
  *     an exception.
  * @param connectTimeout Timeout for connecting to one address of the server.
  * @param answerTimeout Timeout for the server's first answer to a call that may wait for a lock.
- * @param reconnectTimeout How long a waiting call tries to reconnect after its server has failed.
+ * @param reconnectTimeout How long a call that may wait for its lock waits for a server.
  * @param tlsBundle Name of a PEM SSL bundle under spring.ssl.bundle.pem. Leave empty to connect without TLS.
  * @param registry Name of the LockRegistry. Applications that use the same name share their locks.
  * @param interruptOnLoss Whether to interrupt a thread when it loses a lock of the LockRegistry.
@@ -56,7 +56,7 @@ public record FlomClientProperties(
         @DefaultValue("30s") @DurationUnit(ChronoUnit.SECONDS)
         Duration answerTimeout,
 
-        @DefaultValue("2m") @DurationUnit(ChronoUnit.SECONDS)
+        @DefaultValue("6m") @DurationUnit(ChronoUnit.SECONDS)
         Duration reconnectTimeout,
 
         @DefaultValue("") String tlsBundle,
@@ -172,7 +172,7 @@ public record FlomClientProperties(
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(30),
-                Duration.ofMinutes(2),
+                Duration.ofMinutes(6),
                 tlsBundle,
                 registry,
                 interruptOnLoss,

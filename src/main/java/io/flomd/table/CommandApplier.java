@@ -76,6 +76,8 @@ final class CommandApplier implements LockCommand.Handler {
     public void onAcquire(LockCommand.Acquire command) {
         Session session = beginNext(command);
         if (session != null) {
+            // A client makes no request before it has given its promise up.
+            table.promises.giveUp(session, Long.MAX_VALUE);
             table.acquireHandler.acquire(session, command.number(), command.request());
         }
     }
@@ -102,7 +104,8 @@ final class CommandApplier implements LockCommand.Handler {
             return;
         }
         Claim claim = attachment == null ? null : attachment.holders.oldest(name);
-        if (claim == null && name.type() == ResourceType.SEQUENCE) {
+        // A client that resumes its session repeats the releases that it cannot be sure of.
+        if (claim == null && name.type() == ResourceType.SEQUENCE && session.promise == null) {
             sessionCleanup.end(session, SessionEnd.RELEASED_SEQUENCE_NOT_HELD, name, null);
             return;
         } else if (claim == null && attachment != null) {
@@ -128,6 +131,30 @@ final class CommandApplier implements LockCommand.Handler {
         Session session = beginNext(command);
         if (session != null) {
             sessionCleanup.drain(session);
+        }
+    }
+
+    @Override
+    public void onMakePromise(LockCommand.MakePromise command) {
+        Session session = table.sessions.get(command.session());
+        if (session != null && begin(command, state.level >= LockTable.LEVEL_6)) {
+            table.promises.make(session, command);
+        }
+    }
+
+    @Override
+    public void onEndPromise(LockCommand.EndPromise command) {
+        Session session = table.sessions.get(command.session());
+        if (session != null && begin(command, session.promise != null)) {
+            table.promises.giveUp(session, command.promise());
+        }
+    }
+
+    @Override
+    public void onResume(LockCommand.Resume command) {
+        Session session = beginNext(command);
+        if (session != null) {
+            table.promises.resume(session, command);
         }
     }
 

@@ -71,6 +71,9 @@ public final class CommandCodec {
     private static final int ATTACH_LEASE = 34;
     private static final int ABANDON_LEASE = 35;
     private static final int DELIVER_GRANT = 36;
+    private static final int MAKE_PROMISE = 37;
+    private static final int END_PROMISE = 38;
+    private static final int RESUME = 39;
 
     private CommandCodec() {}
 
@@ -129,6 +132,12 @@ public final class CommandCodec {
                         in.readId(), in.readLong(), readTime(in, time), in.readName(), in.readBoolean());
             case CLOSE_SESSION -> new LockCommand.CloseSession(in.readId(), in.readLong(), readTime(in, time));
             case RETIRE_SESSION -> new LockCommand.RetireSession(in.readId(), in.readLong(), readTime(in, time));
+            case MAKE_PROMISE ->
+                new LockCommand.MakePromise(in.readId(), readTime(in, time), in.readKey(), in.readLong());
+            case END_PROMISE -> new LockCommand.EndPromise(in.readId(), readTime(in, time), in.readLong());
+            case RESUME ->
+                new LockCommand.Resume(
+                        in.readId(), in.readLong(), readTime(in, time), in.readKey(), in.readLong(), in.readLong());
             case REVOKE_SESSION -> new LockCommand.RevokeSession(in.readId(), readTime(in, time), in.readText());
             case REVOKE_LOCK ->
                 new LockCommand.RevokeLock(
@@ -278,6 +287,31 @@ public final class CommandCodec {
         @Override
         public void onRetireSession(LockCommand.RetireSession command) {
             begin(RETIRE_SESSION, command);
+        }
+
+        @Override
+        public void onMakePromise(LockCommand.MakePromise command) {
+            begin(MAKE_PROMISE);
+            out.writeId(command.session());
+            out.writeLong(command.nowMicros());
+            out.writeKey(command.key());
+            out.writeLong(command.graceMicros());
+        }
+
+        @Override
+        public void onEndPromise(LockCommand.EndPromise command) {
+            begin(END_PROMISE);
+            out.writeId(command.session());
+            out.writeLong(command.nowMicros());
+            out.writeLong(command.promise());
+        }
+
+        @Override
+        public void onResume(LockCommand.Resume command) {
+            begin(RESUME, command);
+            out.writeKey(command.key());
+            out.writeLong(command.promise());
+            out.writeLong(command.attempt());
         }
 
         @Override

@@ -29,7 +29,8 @@ record LeaseViews(LockTable table) {
             clients.put(lease.session.id, lease.session.info);
             left.put(lease.session.id, table.leases.remainingMicros(lease));
         }
-        return new LockPage(new LockView(table.state.nowMicros, List.of(), List.of()), clients, left, Map.of(), null);
+        return new LockPage(
+                new LockView(table.state.nowMicros, List.of(), List.of()), clients, left, Map.of(), Map.of(), null);
     }
 
     /** Implements {@link LockTable#leaseKeys}. */

@@ -387,9 +387,11 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     private int runDeadline(DeadlineQueue.Item due) {
-        if (due instanceof Lease lease) {
+        if (due instanceof Promise promise) {
+            return table.promises.expire(promise);
+        } else if (due instanceof Lease lease) {
             int work = 1 + lease.session.locks();
-            if (!keepsParent(lease)) {
+            if (!keepsParent(lease) && !table.promises.prolongs(lease)) {
                 SessionEnd ofClient = lease.connection.isAbandoned() ? SessionEnd.CRASHED : SessionEnd.EXPIRED;
                 end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : ofClient, null);
             }
@@ -435,8 +437,10 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     /** Implements {@link io.flomd.table.model.LockCommand.Recover}. */
     void revokeAll() {
         for (Lease lease : List.copyOf(byId.values())) {
+            Promise promise = lease.session.promise;
+            long trustedMicros = Math.max(lease.ttlMicros, promise == null ? 0 : promise.graceMicros);
             for (Lease.Request request : lease.requests.values()) {
-                request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(lease.ttlMicros));
+                request.keptUntilMicros = Math.max(request.keptUntilMicros, fromNow(trustedMicros));
                 // The record of the delivery may be among the lost data.
                 request.deliver(Delivery.RECEIVED);
             }
@@ -544,10 +548,13 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     /** Returns the time until the lease expires, or 0 if it only keeps a parent lock for running children. */
     long remainingMicros(Lease lease) {
-        return lease.deadlineMicros() == Long.MAX_VALUE ? 0 : Math.max(0, lease.deadlineMicros() - now());
+        Promise promise = lease.session.promise;
+        long promisedMicros = promise == null ? 0 : table.promises.remainingMicros(promise);
+        return lease.deadlineMicros() == Long.MAX_VALUE ? 0 : Math.max(promisedMicros, lease.deadlineMicros() - now());
     }
 
     private void renew(Lease lease) {
+        table.promises.onRenewed(lease.session);
         if (lease.connection.isAbandoned()) {
             lease.connection = new Lease.Connection(lease.connection.number(), false);
         }

@@ -3,6 +3,7 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.collection.Items;
+import io.flomd.table.model.Absence;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
@@ -155,6 +156,7 @@ public final class LockTable {
     // maintain their own index.
     final CreationWaits creationWaits = new CreationWaits(this);
     final Leases leases = new Leases(this);
+    final Promises promises = new Promises(this);
     final AcquireHandler acquireHandler = new AcquireHandler(this);
     final SessionCleanup sessionCleanup = new SessionCleanup(this);
     final CompoundRequests compounds = new CompoundRequests(this);
@@ -373,6 +375,16 @@ public final class LockTable {
     public boolean holdsOrWaits(SessionId id) {
         Session session = sessions.get(id);
         return session != null && (session.locks() > 0 || session.hasCompounds());
+    }
+
+    /** Returns the number of the promise that the session has not given up yet, or 0 if there is none. */
+    public long promiseTo(SessionId id) {
+        Session session = sessions.get(id);
+        return session == null || session.promise == null ? 0 : session.promise.number;
+    }
+
+    public Absence absence() {
+        return promises.absence();
     }
 
     /** Returns a page of the table contents. The cost depends on the page, not on the size of the table. */

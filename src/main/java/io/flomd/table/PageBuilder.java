@@ -44,6 +44,7 @@ final class PageBuilder {
     private final List<LockView.Waiter> awaiting = new ArrayList<>();
     private final Map<SessionId, SessionInfo> sessions = new LinkedHashMap<>();
     private final Map<SessionId, Long> leases = new LinkedHashMap<>();
+    private final Map<SessionId, Long> absent = new LinkedHashMap<>();
     private final Map<RequestView.Id, RequestView> requests = new LinkedHashMap<>();
     private long remaining;
     private boolean full;
@@ -73,6 +74,7 @@ final class PageBuilder {
                 new LockView(table.state.nowMicros, List.copyOf(page.resources), List.copyOf(page.awaiting)),
                 Collections.unmodifiableMap(page.sessions),
                 Collections.unmodifiableMap(page.leases),
+                Collections.unmodifiableMap(page.absent),
                 Collections.unmodifiableMap(page.requests),
                 isLast ? null : page.position);
     }
@@ -300,6 +302,9 @@ final class PageBuilder {
 
     private void addSession(Session added) {
         sessions.put(added.id, added.info);
+        if (added.promise != null && added.isAbsent()) {
+            absent.put(added.id, table.promises.remainingMicros(added.promise));
+        }
         if (added.lease != null) {
             leases.put(added.id, table.leases.remainingMicros(added.lease));
         }

@@ -365,7 +365,11 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
                 return false;
             }
             isFirst = false;
-            grantWaiter(next, context);
+            if (next.attachment.session.isAbsent()) {
+                refuseWaiter(next, Refusal.RETIRED, context);
+            } else {
+                grantWaiter(next, context);
+            }
         }
         return true;
     }

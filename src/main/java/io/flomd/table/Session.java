@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of one client in the table: a connection, a lease, or the internal owner of a kept lock. */
 final class Session {
-    final SessionId id;
+    /** Changes only when the session is suspended or resumed; see {@link Promises}. */
+    SessionId id;
+
+    @Nullable
+    Promise promise;
+
     SessionInfo info;
     /** Null for the session of a connection. */
     @Nullable
@@ -46,6 +51,11 @@ final class Session {
         this.id = id;
         this.info = info;
         this.liveCounts = liveCounts;
+    }
+
+    /** Whether the session has a promise from a stopped server, and its client has not returned. */
+    boolean isAbsent() {
+        return promise != null && promise.isAbsent;
     }
 
     int locks() {

@@ -57,6 +57,9 @@ final class SessionCleanup {
      * @param reason the operator's reason, or null
      */
     void end(Session session, SessionEnd end, @Nullable ResourceName resource, @Nullable String reason) {
+        if (table.promises.keeps(session, end)) {
+            return;
+        }
         table.sessions.remove(session.id);
 
         if (session.lease != null) {
@@ -153,6 +156,9 @@ final class SessionCleanup {
     private void revokeAlone(Claim holder, String reason) {
         Session session = holder.attachment.session;
         CompoundRequest compound = holder.compound();
+        if (session.promise != null) {
+            session.promise.isBroken = true;
+        }
         LockEffect revoked = new LockEffect.Revoked(session.id, holder.request, holder.name, holder.mode, reason);
         if (compound == null) {
             table.context.emit(revoked);
@@ -175,7 +181,9 @@ final class SessionCleanup {
     void afterRevoking(List<Claim> holders, Resource resource, String reason) {
         serve(resource, holders);
         for (Claim holder : holders) {
-            if (holder.session().isKept() && table.sessions.contains(holder.session())) {
+            boolean hasNoUse = holder.session().isKept()
+                    || (holder.session().isAbsent() && holder.attachment.session.locks() == 0);
+            if (hasNoUse && table.sessions.contains(holder.session())) {
                 end(holder.attachment.session, SessionEnd.REVOKED, null, reason);
             }
         }

@@ -33,6 +33,12 @@ final class SessionRegistry {
         return session;
     }
 
+    void move(Session session, SessionId to) {
+        remove(session.id);
+        session.id = to;
+        open.put(to, session);
+    }
+
     /** Removes the session. The caller must release its locks. */
     void remove(SessionId id) {
         open.remove(id);

@@ -162,6 +162,7 @@ final class SnapshotLoader {
                 CompoundRequest compound = compounds.get(compounds.size() - 1);
                 readTimes(in, compound.session, compound.number);
             }
+            case TableSnapshot.PROMISE -> table.promises.add(Promise.read(in, lastSession(in, "promise")));
             case TableSnapshot.LEASE_ATTACHMENT -> readLeaseAttachment(in);
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
@@ -186,6 +187,7 @@ final class SnapshotLoader {
                     TableSnapshot.LOST,
                     TableSnapshot.LEASE,
                     TableSnapshot.LEASE_ATTACHMENT,
+                    TableSnapshot.PROMISE,
                     TableSnapshot.END_REASON,
                     TableSnapshot.COMPOUND,
                     TableSnapshot.COMPOUND_TIMES,

@@ -75,6 +75,8 @@ final class TableSnapshot implements Iterator<byte[]> {
     static final int FAMILY = 23;
     /** The latest attachment of the preceding lease. From table level 5 on. */
     static final int LEASE_ATTACHMENT = 24;
+    /** The promise to the preceding session. From table level 6 on. */
+    static final int PROMISE = 25;
 
     /** Target size of a segment in bytes. A segment ends after the record that brings it to this size or beyond. */
     private static final int SEGMENT_BYTES = 64 * 1024;
@@ -244,6 +246,10 @@ final class TableSnapshot implements Iterator<byte[]> {
         }
         if (session.lease != null) {
             writeLease(session.lease);
+        }
+        if (session.promise != null) {
+            out.writeByte(PROMISE);
+            session.promise.write(out);
         }
         attachments = contents.attachments.apply(session).iterator();
         compounds = session.compounds().iterator();

@@ -71,7 +71,8 @@ public sealed interface FlomMessage {
             @Nullable LeaseRequestAttributes lease,
             @Nullable String task,
             @Nullable OptionAttributes options,
-            @Nullable String from)
+            @Nullable String from,
+            @Nullable PromiseAttributes promise)
             implements FlomMessage {
         public LockRequest {
             traceparent = Traceparent.orNull(traceparent);
@@ -107,6 +108,7 @@ public sealed interface FlomMessage {
                     lease,
                     task,
                     options,
+                    null,
                     null);
         }
 
@@ -224,7 +226,28 @@ public sealed interface FlomMessage {
                     lease,
                     task,
                     options,
-                    address);
+                    address,
+                    promise);
+        }
+
+        /** Returns a copy that accepts the promises of a stopping server. */
+        public LockRequest promising(PromiseAttributes attributes) {
+            return new LockRequest(
+                    peerId,
+                    name,
+                    mode,
+                    mayWait,
+                    quantity,
+                    mayCreate,
+                    lifespanMillis,
+                    tokenWanted,
+                    process,
+                    traceparent,
+                    lease,
+                    task,
+                    options,
+                    from,
+                    attributes);
         }
     }
 

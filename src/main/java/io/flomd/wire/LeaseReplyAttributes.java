@@ -11,12 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @param request number of the request; 0 for the lease
  * @param leftMillis remaining time of the lease or lock; 0 if it does not end by itself
  * @param reason reason for the state, as text for users; null if there is none
+ * @param promise the number of the session's outstanding promise, or 0
+ * @param secret the secret with which a connection resumes its session, or null
+ * @param isTemporary whether the answer comes from a server that {@code flom} has started, and that therefore knows
+ *     nothing about the sessions of a permanent one
  */
 public record LeaseReplyAttributes(
         String state,
         long request,
         long leftMillis,
-        @Nullable String reason) {
+        @Nullable String reason,
+        long promise,
+        @Nullable String secret,
+        boolean isTemporary) {
     /** Refused because the server is shutting down. Also sent to connections without a lease. */
     public static final String RETIRED = "retired";
     /** Refused because the request was the latest one in a deadlock cycle. Also sent to connections without a lease. */
@@ -63,4 +70,19 @@ public record LeaseReplyAttributes(
 
     /** Announces, as {@code leftMillis}, for how long the server keeps the locks of a silent connection. */
     public static final String SESSION = "session";
+
+    /** The server stops, and keeps the session's locks for {@code leftMillis}. */
+    public static final String PROMISED = "promised";
+
+    /** The connection continues the session of an earlier one. */
+    public static final String RESUMED = "resumed";
+
+    public LeaseReplyAttributes(String state, long request, long leftMillis, @Nullable String reason) {
+        this(state, request, leftMillis, reason, 0, null, false);
+    }
+
+    /** Returns a copy with the kind of server and the outstanding promise. */
+    public LeaseReplyAttributes from(boolean temporary, long outstanding) {
+        return new LeaseReplyAttributes(state, request, leftMillis, reason, outstanding, secret, temporary);
+    }
 }

@@ -61,6 +61,8 @@ enum MarkupName {
     LOCKS,
     DETACHED,
     ATTACH,
+    PROMISE,
+    RESUME,
     UNKNOWN;
 
     private static final MarkupName[][] BY_LENGTH = byLength();

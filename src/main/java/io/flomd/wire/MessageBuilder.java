@@ -207,7 +207,10 @@ final class MessageBuilder {
                         ? new OptionAttributes(
                                 exact(PRIORITY), text(GROUP), text(ELEMENT), text(REASON), exact(WAITED), compound)
                         : null,
-                text(MarkupName.FROM));
+                text(MarkupName.FROM),
+                values.containsKey(MarkupName.PROMISE)
+                        ? new PromiseAttributes(exact(MarkupName.PROMISE), text(MarkupName.RESUME))
+                        : null);
     }
 
     /** Returns the lease attributes, or null if the request has neither a lease secret nor a request number. */
@@ -230,7 +233,16 @@ final class MessageBuilder {
 
     private @Nullable LeaseReplyAttributes leaseReply() throws MalformedMessageException {
         String state = text(STATE);
-        return state == null ? null : new LeaseReplyAttributes(state, int64(REQUEST), int64(LEFT), text(REASON));
+        return state == null
+                ? null
+                : new LeaseReplyAttributes(
+                        state,
+                        int64(REQUEST),
+                        int64(LEFT),
+                        text(REASON),
+                        int64(MarkupName.PROMISE),
+                        text(MarkupName.RESUME),
+                        TableIdentity.Kind.TEMPORARY.word().equals(text(MarkupName.KIND)));
     }
 
     private String name() throws MalformedMessageException {

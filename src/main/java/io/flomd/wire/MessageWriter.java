@@ -125,6 +125,10 @@ public final class MessageWriter {
         putUnlessZero(sink, REQUEST.attribute, lease.request());
         putUnlessZero(sink, LEFT.attribute, lease.leftMillis());
         putUnlessNull(sink, REASON.attribute, lease.reason());
+        putUnlessZero(sink, MarkupName.PROMISE.attribute, lease.promise());
+        putUnlessNull(sink, MarkupName.RESUME.attribute, lease.secret());
+        putUnlessNull(
+                sink, MarkupName.KIND.attribute, lease.isTemporary() ? TableIdentity.Kind.TEMPORARY.word() : null);
     }
 
     private static void name(ByteSink sink, @Nullable String name) {
@@ -173,6 +177,11 @@ public final class MessageWriter {
         }
         if (compound != null) {
             compound(sink, compound);
+        }
+        PromiseAttributes promise = request.promise();
+        if (promise != null) {
+            putUnlessNull(sink, MarkupName.PROMISE.attribute, Long.toString(promise.number()));
+            putUnlessNull(sink, MarkupName.RESUME.attribute, promise.resume());
         }
         putUnlessNull(sink, MarkupName.FROM.attribute, request.from());
         putUnlessNull(

@@ -185,7 +185,7 @@ public final class PlayedSession {
 
         @Override
         void send(LeaseLink.Message message) {
-            send(LeaseRpc.message(settings, message.attributes(), settings.process()));
+            send(message.onWire(settings, null, null));
         }
 
         @Override

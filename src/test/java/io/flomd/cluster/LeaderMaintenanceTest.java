@@ -31,6 +31,7 @@ class LeaderMaintenanceTest {
                 Duration.ofHours(1),
                 Duration.ofMinutes(1),
                 ClusterSettings.LOSS_GRACE,
+                Duration.ofMinutes(5),
                 LockLimits.INITIAL,
                 TableZone.UTC,
                 false,

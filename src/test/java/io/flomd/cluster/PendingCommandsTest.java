@@ -122,6 +122,9 @@ class PendingCommandsTest {
         public void onOpenNode(String name, long epoch, long process, long sentMicros, int level) {}
 
         @Override
+        public void onDeparture(int node, long epoch, boolean isStopping, boolean hasPromised) {}
+
+        @Override
         public void onRenew(int node, long epoch, long sentMicros) {}
 
         @Override

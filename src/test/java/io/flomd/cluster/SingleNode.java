@@ -46,6 +46,7 @@ public final class SingleNode {
                 lease,
                 renewal,
                 ClusterSettings.LOSS_GRACE,
+                Duration.ofMinutes(5),
                 limits,
                 zone,
                 setsZone,

@@ -42,6 +42,7 @@ class ClusterPropertiesTest {
                 Duration.ofSeconds(10),
                 new AutoLimit(null),
                 Duration.ZERO,
+                Duration.ofMinutes(5),
                 1 << 24);
     }
 
@@ -150,6 +151,7 @@ class ClusterPropertiesTest {
                 Duration.ofSeconds(10),
                 new AutoLimit(null),
                 Duration.ZERO,
+                Duration.ofMinutes(5),
                 1 << 23);
     }
 

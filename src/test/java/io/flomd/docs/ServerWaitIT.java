@@ -74,6 +74,7 @@ class ServerWaitIT {
     @Test
     void everyClientWaitsAsLongAsTheManualSays() throws Exception {
         SystemRequirements.requirePrograms("python3", "node");
+        Files.writeString(dir.resolve(".flom"), "[Daemon]\nLifespan=0\n");
         String page = Files.readString(Path.of("src/docs/guarantees.md"));
         List<String> rows = page.substring(page.indexOf("| Client | Call | Waits for a server |"))
                 .lines()
@@ -155,8 +156,7 @@ class ServerWaitIT {
         return (own, reconnect) -> {
             String line = "-a 127.0.0.1 -p " + port + " -r " + name() + " " + options.replace("TIME", own + "s")
                     + (reconnect == LONG ? "" : " --reconnect-timeout=" + reconnect + "s") + " -- true";
-            CommandRun run =
-                    CommandRun.in(dir, Map.of("FLOMD_JAR", dir.resolve("none").toString()), line.split(" +"));
+            CommandRun run = CommandRun.in(dir, Map.of(), line.split(" +"));
             assertThat(run.exitStatus()).as(run.err()).isIn(0, 99);
             return run.exitStatus() == 0 && !run.err().contains("without a lock");
         };

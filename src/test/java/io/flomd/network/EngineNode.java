@@ -87,6 +87,7 @@ final class EngineNode implements AutoCloseable {
                         lease,
                         lease.dividedBy(10),
                         ClusterSettings.LOSS_GRACE,
+                        Duration.ofMinutes(5),
                         limits,
                         TableZone.UTC,
                         false,

@@ -98,7 +98,8 @@ final class ScriptServer implements AutoCloseable, EngineClock {
                 ACCESS,
                 immediate -> {},
                 this::onFatalError,
-                "");
+                "",
+                false);
         server.start();
         http.serve(LockApi.routes(
                 engine,

@@ -208,7 +208,8 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
                 control(access),
                 this::shutDown,
                 this,
-                "");
+                "",
+                false);
         server.start();
     }
 

@@ -1,6 +1,7 @@
 package io.flomd.simulation;
 
 import io.flomd.client.LockRequest;
+import io.flomd.table.LockTable;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
@@ -8,8 +9,10 @@ import io.flomd.table.model.TableLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,11 @@ final class ClientSimulation implements LogWitness {
     private final boolean isBalanced;
     private final List<SimulatedApplication> applications = new ArrayList<>();
 
+    private final List<ResumingClient> connections = new ArrayList<>();
+    /** Whether servers are only stopped in an orderly way and return in time, so that no job may notice. */
+    boolean isOrdinaryDay;
+
+    private final Set<Integer> stopping = new HashSet<>();
     private int faults;
     private boolean isOver;
     private @Nullable String violation;
@@ -61,10 +69,14 @@ final class ClientSimulation implements LogWitness {
     ClientSimulation run() {
         IntStream.range(0, nodes.length).forEach(this::start);
         boolean isOnlySlow = random.nextInt(10) == 0;
+        isOrdinaryDay = !isOnlySlow && random.nextInt(5) == 0;
         for (int i = 0; i < 3; i++) {
             SimulatedApplication application = new SimulatedApplication(scheduler, random, this);
             application.host.answerDelayMicros = isOnlySlow ? random.nextLong(9 * SECOND) : 0;
             applications.add(application);
+            ResumingClient plain = new ResumingClient("/plain" + i, application.host, random, this);
+            connections.add(plain);
+            application.host.time.arrive(random.nextLong(BUSY_MICROS / 2), plain::connect);
             random.longs(3, 0, BUSY_MICROS).forEach(at -> application.host.time.arrive(at, application::startJob));
         }
         random.longs(isOnlySlow ? 0 : 1 + random.nextInt(6), 0, BUSY_MICROS)
@@ -117,18 +129,60 @@ final class ClientSimulation implements LogWitness {
     private void strike() {
         SimulatedApplication victim = applications.get(random.nextInt(applications.size()));
         int node = random.nextInt(nodes.length);
-        switch (random.nextInt(8)) {
+        switch (isOrdinaryDay ? 8 + random.nextInt(2) : random.nextInt(11)) {
             case 0 -> fault(victim.host::cutOff, victim.host::heal);
             case 1, 2 -> fault(victim.host::strand, victim.host::heal);
             case 3 -> pause(victim);
             case 4 -> fault(nodes[node].time::freeze, nodes[node].time::thaw);
             case 5 -> fault(nodes[node]::cutOne, () -> {});
+            case 8, 10 -> stop(List.of(node));
+            case 9 -> stop(IntStream.range(0, nodes.length).boxed().toList());
             default -> {
-                if (nodes[node].isRunning()) {
+                if (nodes[node].isRunning() && !stopping.contains(node)) {
                     fault(() -> kill(node), () -> start(node));
                 }
             }
         }
+    }
+
+    /** Stops nodes within a few seconds. Unless the day is ordinary, they may be killed or return too late. */
+    private void stop(List<Integer> chosen) {
+        if (isOrdinaryDay && (faults > 0 || !Stream.of(nodes).allMatch(ClusterNode::isReady))) {
+            return;
+        }
+        long spreadMicros = random.nextBoolean() ? 1 : 8 * SECOND;
+        for (int node : chosen) {
+            if (nodes[node].isRunning() && stopping.add(node)) {
+                faults++;
+                nodes[node].time.arrive(random.nextLong(spreadMicros), () -> stop(node));
+            }
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the node exits when the future completes
+    private void stop(int node) {
+        ClusterNode server = nodes[node];
+        applications.forEach(application -> application.observe(false));
+        if (!isOrdinaryDay && random.nextInt(3) == 0) {
+            server.time.after(random.nextInt(40_000), () -> leave(node, server::kill));
+        }
+        server.time.after(5 * SECOND, () -> leave(node, server::exit));
+        server.engine().drainLeases();
+        server.engine().promise().thenRun(() -> server.time.after(1_000, () -> leave(node, server::exit)));
+    }
+
+    private void leave(int node, Runnable exit) {
+        exit.run();
+        logs[node].close();
+        long graceMicros = ClusterNode.RESTART_GRACE.toNanos() / 1_000;
+        scheduler.after(random.nextLong(isOrdinaryDay ? graceMicros / 2 : graceMicros * 3 / 2), () -> {
+            // A promise must not depend on the wall clock.
+            nodes[node].time.setWall(nodes.length == 1 ? random.nextLong(-3_600 * SECOND, 3_600 * SECOND) : 0);
+            stopping.remove(node);
+            start(node);
+            // Clients get time to return before the next stop of an ordinary day.
+            scheduler.after(10 * SECOND, () -> faults--);
+        });
     }
 
     private void pause(SimulatedApplication victim) {
@@ -176,15 +230,20 @@ final class ClientSimulation implements LogWitness {
     }
 
     private boolean isEverythingReleased() {
-        return applications.stream().allMatch(one -> one.jobs.isEmpty() && one.session.isAtRest())
+        return connections.stream().allMatch(one -> one.isOver)
+                && applications.stream().allMatch(one -> one.jobs.isEmpty() && one.session.isAtRest())
                 && Stream.of(nodes)
-                        .allMatch(
-                                node -> node.isReady() && node.engine().counts().leases() == 0);
+                        .allMatch(node -> node.isReady()
+                                && node.engine().counts().leases() == 0
+                                && node.engine().query(LockTable::absence).sessions() == 0);
     }
 
     private void onEffects(LockCommand command, List<LockEffect> effects) {
         for (LockEffect effect : effects) {
-            if (effect instanceof LockEffect.SessionEnded ended
+            if (effect instanceof LockEffect.Released released) {
+                connections.forEach(
+                        client -> client.onReleased(released.resource().text()));
+            } else if (effect instanceof LockEffect.SessionEnded ended
                     && ended.session().isLease()) {
                 applications.forEach(application -> application.onSessionEnded(ended.session()));
             }

@@ -28,6 +28,13 @@ class ClientSimulationTest {
         ONE_LONG_ATTEMPT("client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
         LATE_ANSWERS_IGNORED("client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
         NO_WAIT_FOR_A_SERVER("client/Patience", "of", "mayWait", "false", "has given up"),
+        PROMISE_CONFIRMED_BUT_STILL_TRUSTED(
+                "client/LeaseValidity", "untilNanos", "max", "(heard > 0 ? 90_000_000_000L : $)", "that has ended"),
+        PROMISE_TO_LEASE_NOT_HONOURED("table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
+        RESUMPTION_TAKEN_AS_CONFIRMATION(
+                "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "relies on a promise"),
+        LAST_NODE_PROMISES_NOTHING(
+                "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
         REQUESTS_NOT_SENT_AGAIN("client/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 
         private final String type;

@@ -46,7 +46,8 @@ final class SimulatedApplication {
         FINISHED,
         LOST,
         BUSY,
-        NO_SERVER
+        NO_SERVER,
+        RESUMED
     }
 
     SimulatedApplication(Scheduler scheduler, Random random, ClientSimulation world) {
@@ -126,7 +127,7 @@ final class SimulatedApplication {
         public void onGranted(String lease, long token, Runnable release) {
             require(wasPaused() || !world.isWorkingOn(request), this + " overlaps with another job");
             secret = lease;
-            host.time.after(random.nextInt(random.nextBoolean() ? 50_000_000 : 2_000_000), () -> {
+            host.time.after(random.nextInt(random.nextBoolean() ? 120_000_000 : 2_000_000), () -> {
                 if (end(Outcome.FINISHED)) {
                     release.run();
                 }
@@ -158,6 +159,7 @@ final class SimulatedApplication {
 
         @Override
         public void onLost(LockLoss loss, long nanosToStop) {
+            require(!world.isOrdinaryDay, this + " has noticed a restart: " + loss);
             require(
                     wasPaused() || chanceMicros < scheduler.nowMicros() - RENEWAL_PERIOD_MICROS,
                     this + " has lost a lock that it could have renewed: " + loss);

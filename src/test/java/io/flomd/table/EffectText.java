@@ -99,6 +99,11 @@ final class EffectText {
         }
 
         @Override
+        public void onPromised(LockEffect.Promised effect) {
+            line = "promised " + effect.promise();
+        }
+
+        @Override
         public void onKept(LockEffect.Kept effect) {
             line = "kept " + effect.request() + " " + effect.resource() + " for " + effect.leftMicros();
         }

@@ -214,6 +214,21 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     }
 
     @Override
+    public void onMakePromise(LockCommand.MakePromise command) {
+        throw new UnsupportedOperationException("PromisesTest has its own model of promises");
+    }
+
+    @Override
+    public void onEndPromise(LockCommand.EndPromise command) {
+        throw new UnsupportedOperationException("PromisesTest has its own model of promises");
+    }
+
+    @Override
+    public void onResume(LockCommand.Resume command) {
+        throw new UnsupportedOperationException("PromisesTest has its own model of promises");
+    }
+
+    @Override
     public void onCountOutage(LockCommand.CountOutage command) {
         leases.countOutage(command.outageMicros());
     }

@@ -23,6 +23,7 @@ final class ApiModel {
      * @param leaseUntil time at which the lease expires if it is not renewed; absent in events and lists of resources,
      *     where it would be outdated
      * @param keptUntil time at which a kept lock becomes free
+     * @param promisedUntil time until which the jobs of a client that has not returned after a restart may still run
      */
     record Client(
             String transport,
@@ -35,7 +36,8 @@ final class ApiModel {
             @Nullable String command,
             @Nullable Long pid,
             @Nullable String leaseUntil,
-            @Nullable String keptUntil) {}
+            @Nullable String keptUntil,
+            @Nullable String promisedUntil) {}
 
     /**
      * A lock that is held.

@@ -45,14 +45,15 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
     }
 
     static ApiModel.Client client(SessionClient client) {
-        return client(client.info(), client.leaseUntil(), client.keptUntil());
+        return client(client.info(), client.leaseUntil(), client.keptUntil(), client.promisedUntil());
     }
 
     static ApiModel.Client client(SessionInfo info) {
-        return client(info, null, null);
+        return client(info, null, null, null);
     }
 
-    private static ApiModel.Client client(SessionInfo info, @Nullable String leaseUntil, @Nullable String keptUntil) {
+    private static ApiModel.Client client(
+            SessionInfo info, @Nullable String leaseUntil, @Nullable String keptUntil, @Nullable String promisedUntil) {
         ClientProgram program = ClientProgram.of(info.process());
         return new ApiModel.Client(
                 info.transport(),
@@ -65,7 +66,8 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                 program == null ? null : program.command(),
                 program == null ? null : program.pid(),
                 leaseUntil,
-                keptUntil);
+                keptUntil,
+                promisedUntil);
     }
 
     private long millisSince(long micros) {
@@ -264,7 +266,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                     ModelWriter.quantity(quantity),
                     element,
                     session == null ? null : session.toString(),
-                    client == null ? null : client(client, null, keptUntil),
+                    client == null ? null : client(client, null, keptUntil, null),
                     token == null ? null : token.toString(),
                     waitedMicros == null ? null : waitedMicros / 1000,
                     heldMicros == null ? null : heldMicros / 1000,

@@ -53,7 +53,7 @@ record ReleasePreview(
     }
 
     private static boolean isConnection(SessionId session) {
-        return !session.isLease() && !session.isKept();
+        return !session.isLease() && !session.isKept() && !session.isAbsent();
     }
 
     /** Whether the lock belongs to a {@link ClientRequest} that is several requests in the lock table. */

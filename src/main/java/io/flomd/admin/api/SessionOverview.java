@@ -105,7 +105,12 @@ final class SessionOverview implements Overview<SessionOverview.Row> {
         LockPage page = isOfLocks ? pages.next() : engine.query(table -> table.leases(before, LEASES));
         page.sessions()
                 .forEach((id, info) -> rows.computeIfAbsent(
-                        id, added -> new Row(new SessionClient(id, info, SessionClient.untilMicros(page, id)))));
+                        id,
+                        added -> new Row(new SessionClient(
+                                id,
+                                info,
+                                SessionClient.untilMicros(page, id),
+                                page.absent().containsKey(id)))));
         for (LockView.Resource part : page.view().resources()) {
             part.holders().forEach(holder -> add(holder, page));
             part.waiters().forEach(waiter -> add(waiter, page));

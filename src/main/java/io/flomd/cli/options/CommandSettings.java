@@ -109,7 +109,7 @@ public final class CommandSettings {
     public int keepaliveTimeSeconds = 60;
     public int keepaliveIntervalSeconds = 10;
     public int keepaliveProbes = 6;
-    public int reconnectTimeoutMillis = 120_000;
+    public int reconnectTimeoutMillis = 360_000;
     /** Whether an option or a configuration file has set the reconnect timeout. */
     public boolean hasReconnectTimeout;
     /** Whether to keep retrying for {@link #reconnectTimeoutMillis} if no server is reachable at first. */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the values of the command line to the settings. */
 public final class OptionValues extends SettingValues {
+    /** The default reconnect timeout of a job that would rather run without a lock than wait out a reboot. */
+    private static final int UNLOCKED_AFTER_MILLIS = 120_000;
+
     private static final List<Option> SERVERS =
             List.of(Options.SOCKET_NAME, Options.UNICAST_ADDRESS, Options.MULTICAST_ADDRESS);
     private static final List<Option> NEEDING_LEASE =
@@ -42,6 +45,9 @@ public final class OptionValues extends SettingValues {
         statuses();
         settings.keepIf = choice(Options.KEEP_IF, settings.keepIf);
         settings.withoutServer = choice(Options.WITHOUT_SERVER, settings.withoutServer);
+        if (settings.withoutServer == CommandSettings.WithoutServer.RUN && !settings.hasReconnectTimeout) {
+            settings.reconnectTimeoutMillis = UNLOCKED_AFTER_MILLIS;
+        }
         settings.underKey = line.text(Options.UNDER);
         // Scripts with --daemon-lifespan=0 expect an immediate failure if there is no server.
         settings.retriesConnection =

@@ -197,7 +197,7 @@ public final class Options {
                             "The idle timeout of a temporary server. If set to 0, no server is started. A negative value disables the timeout."));
     public static final Option.Int RECONNECT_TIMEOUT = add(own(OptionGroup.SERVER, "reconnect-timeout")
             .key(FlomConfKey.RECONNECT_TIMEOUT)
-            .byDefault("2m")
+            .byDefault("6m")
             .integer(Argument.TIME, "How long to retry while no server is available."));
     public static final Option.Text SHOW_URL = add(own(OptionGroup.SERVER, "show-url")
             .key(FlomConfKey.SHOW_URL)

@@ -45,6 +45,7 @@ public final class SignalForwarding implements ProcessSignals.Receiver {
     private final List<String> early = new ArrayList<>(1);
     private @Nullable ProcessTree target;
     private boolean forwarded;
+    private @Nullable Runnable afterCommand;
 
     private SignalForwarding(Collection<Integer> ignored, List<String> names, long flom, boolean isGuarded) {
         this.ignored = ignored;
@@ -102,14 +103,35 @@ public final class SignalForwarding implements ProcessSignals.Receiver {
         return forwarded;
     }
 
+    /** Runs the action when flom is told to terminate, at once if it already was. Call it after the command's end. */
+    public void onTermination(Runnable action) {
+        synchronized (this) {
+            afterCommand = action;
+        }
+        runIfTerminating();
+    }
+
+    private void runIfTerminating() {
+        Runnable action;
+        synchronized (this) {
+            action = forwarded ? afterCommand : null;
+        }
+        if (action != null) {
+            action.run();
+        }
+    }
+
     @Override
     public void onSignal(String name) {
         if (ignored.contains(SignalTable.number("SIG" + name)) || !names.contains(name)) {
             return;
         }
-        ProcessTree tree;
         synchronized (this) {
             forwarded |= TERMINATING.contains(name);
+        }
+        runIfTerminating();
+        ProcessTree tree;
+        synchronized (this) {
             tree = target;
             if (tree == null) {
                 early.add(name);

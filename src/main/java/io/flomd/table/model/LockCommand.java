@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface LockCommand
         permits LockCommand.OpenSession,
                 LockCommand.SessionCommand,
+                LockCommand.MakePromise,
+                LockCommand.EndPromise,
                 LockCommand.RevokeSession,
                 LockCommand.RevokeLock,
                 LockCommand.EndDeadlock,
@@ -126,6 +128,48 @@ public sealed interface LockCommand
         @Override
         public void accept(Handler handler) {
             handler.onRetireSession(this);
+        }
+    }
+
+    /**
+     * Promises a session that it keeps its locks for a grace time, because its server stops. A connection's waiting
+     * requests are refused, and its session ends if it holds no lock. From table level 6 on.
+     *
+     * @param key the key of the lease, or the one with which another connection can resume the session
+     */
+    record MakePromise(SessionId session, long nowMicros, LeaseKey key, long graceMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onMakePromise(this);
+        }
+    }
+
+    /** Confirms that a client no longer relies on any promise up to this number. From table level 6 on. */
+    record EndPromise(SessionId session, long nowMicros, long promise) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onEndPromise(this);
+        }
+    }
+
+    /**
+     * Makes an unused session continue the one that has this promise. From table level 6 on.
+     *
+     * @param attempt chosen by the client; greater than those of its earlier attempts
+     */
+    record Resume(SessionId session, long number, long nowMicros, LeaseKey key, long promise, long attempt)
+            implements SessionCommand {
+        /** This limit leaves room for the numbers of later commands. */
+        public static final long MAX_PROMISE = Long.MAX_VALUE / 2;
+
+        /** Returns the number after which the commands continue, so that none repeats that of a resumed request. */
+        public long lastNumber() {
+            return Math.max(number, promise + 1);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onResume(this);
         }
     }
 
@@ -285,6 +329,12 @@ public sealed interface LockCommand
         void onCloseSession(CloseSession command);
 
         void onRetireSession(RetireSession command);
+
+        void onMakePromise(MakePromise command);
+
+        void onEndPromise(EndPromise command);
+
+        void onResume(Resume command);
 
         void onRevokeSession(RevokeSession command);
 

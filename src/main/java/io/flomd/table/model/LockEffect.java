@@ -278,6 +278,32 @@ public sealed interface LockEffect {
         }
     }
 
+    /** The session keeps its locks for the grace time, although its server stops. */
+    record Promised(SessionId session, long promise, long graceMicros) implements SessionEffect {
+        @Override
+        public @Nullable ResourceName resource() {
+            return null;
+        }
+
+        @Override
+        public void deliverTo(SessionHandler handler) {
+            handler.onPromised(this);
+        }
+    }
+
+    /** The answer to {@link LockCommand.Resume}. The refusal is null if the session was resumed. */
+    record Resumed(SessionId session, @Nullable String refusal) implements SessionEffect {
+        @Override
+        public @Nullable ResourceName resource() {
+            return null;
+        }
+
+        @Override
+        public void deliverTo(SessionHandler handler) {
+            handler.onResumed(this);
+        }
+    }
+
     /**
      * A lock was released, or its session ended. Only observers receive this effect.
      *
@@ -339,6 +365,11 @@ public sealed interface LockEffect {
         void onExpired(Expired effect);
 
         void onKept(Kept effect);
+
+        void onPromised(Promised effect);
+
+        /** Only the session of a connection is resumed. */
+        default void onResumed(Resumed effect) {}
 
         /**
          * Does nothing by default, because the client that cancelled the request learns the outcome from its own reply.

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param view resources in order of name, and requests that wait for creation, in order of resource
  * @param sessions clients of the sessions in the view
  * @param leases time until the leases in the view expire, in microseconds
+ * @param absent the remaining grace time of each session whose client has not returned after a restart
  * @param requests those requests in the view that have several locks, a parent or children
  * @param next cursor for the next page; null if this is the last one
  */
@@ -17,5 +18,6 @@ public record LockPage(
         LockView view,
         Map<SessionId, SessionInfo> sessions,
         Map<SessionId, Long> leases,
+        Map<SessionId, Long> absent,
         Map<RequestView.Id, RequestView> requests,
         @Nullable ViewCursor next) {}

@@ -15,6 +15,13 @@ public record SessionId(int nodeId, long counter) implements Comparable<SessionI
      */
     public static final int KEPT = 65_537;
 
+    /** Reserved node id for the sessions of connections that have a promise and wait to be resumed. */
+    public static final int ABSENT = 65_538;
+
+    public boolean isAbsent() {
+        return nodeId == ABSENT;
+    }
+
     /** Whether this is a lease, which clients of any node may use. */
     public boolean isLease() {
         return nodeId == LEASES;

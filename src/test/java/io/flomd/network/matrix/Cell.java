@@ -30,7 +30,7 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
             case ONLY_SERVER -> layout != Layout.THREE_NODES;
             case PERSISTENT_SERVER -> layout == Layout.ONE_NODE;
             case CLIENT_PORT -> layout == Layout.THREE_NODES && !proxied;
-            case FOLLOWER, LEADER, OTHER_NODE -> layout == Layout.THREE_NODES;
+            case FOLLOWER, LEADER, OTHER_NODE, ALL_NODES -> layout == Layout.THREE_NODES;
         };
     }
 

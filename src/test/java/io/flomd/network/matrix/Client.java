@@ -32,4 +32,8 @@ enum Client {
     String lock() {
         return this == CRONTAB ? "/nightly" : "/" + Cell.word(this) + "-job";
     }
+
+    boolean isCommand() {
+        return this == FLOM || this == FLOM_LEASE || this == CRONTAB;
+    }
 }

@@ -128,7 +128,9 @@ final class Deployment implements AutoCloseable {
 
     /** An election prolongs leases. No job waits for a lease to end after a fault of another node. */
     private boolean countsElections() {
-        return !otherNodes.isEmpty() && cell.fault().target != Fault.Target.OTHER_NODE;
+        return !otherNodes.isEmpty()
+                && cell.fault().target != Fault.Target.OTHER_NODE
+                && cell.fault().target != Fault.Target.ALL_NODES;
     }
 
     /** Waits until the nodes have stopped their heartbeats, which can hide a fault from them. */

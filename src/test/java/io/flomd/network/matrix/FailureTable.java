@@ -7,9 +7,9 @@ import static io.flomd.network.matrix.Timers.KILL_AFTER;
 import static io.flomd.network.matrix.Timers.LEADER_REPLACED;
 import static io.flomd.network.matrix.Timers.LOSS_GRACE;
 import static io.flomd.network.matrix.Timers.NODE_FAILURE;
+import static io.flomd.network.matrix.Timers.RESTART_GRACE;
 import static io.flomd.network.matrix.Timers.SESSION;
 import static io.flomd.network.matrix.Timers.SILENT_STOP;
-import static io.flomd.network.matrix.Timers.STOP_GRACE;
 
 import io.flomd.network.ClusterNodes.Layout;
 
@@ -63,9 +63,9 @@ final class FailureTable {
     }
 
     private static Row row(Cell cell, Client client) {
-        if (cell.fault().isPlanned() && cell.moment() == Moment.ENDING && client.hasLease()) {
-            // The release reaches no server, so the lease must expire.
-            return new Row("A job ends just after a persistent server was stopped.", "lease", KEEPS, SESSION);
+        if (cell.fault().isPlanned() && cell.moment() == Moment.ENDING && !client.isCommand()) {
+            // Only flom stays until its release is stored.
+            return new Row("An application exits while its server is stopped.", "any", KEEPS, RESTART_GRACE);
         }
         return switch (cell.fault()) {
             case CLIENT_KILLED -> clientKilled(cell, client);
@@ -78,20 +78,15 @@ final class FailureTable {
                 cell.layout() == Layout.IN_MEMORY
                         ? new Row("A standalone server restarts.", "any", SILENT_STOP, HANDOVER)
                         : leaseSurvives("A persistent server crashes and restarts.", client, SILENT_STOP, LOSS_GRACE);
-            case RESTART -> leaseSurvives("A persistent server is restarted.", client, KILL_AFTER, STOP_GRACE);
-            case UPGRADE, REBOOT ->
-                leaseExpires(
-                        "A persistent server is stopped for a reboot or a slow upgrade.",
-                        client,
-                        KILL_AFTER,
-                        STOP_GRACE);
+            case RESTART, UPGRADE, REBOOT ->
+                Row.keeping("A persistent server is restarted, upgraded or rebooted.", "any");
             case DISK_PAUSES ->
                 Row.keeping(
                         "The disk of a persistent server pauses for " + Outage.DISK_PAUSE.toSeconds() + " s.", "any");
             case DISK_FILLS ->
                 leaseExpires("The disk of a persistent server is full.", client, SILENT_STOP, LOSS_GRACE);
-            case FOLLOWER_STOPPED, LEADER_STOPPED ->
-                leaseSurvives("The client's node is stopped without a drain.", client, KILL_AFTER, STOP_GRACE);
+            case FOLLOWER_STOPPED, LEADER_STOPPED, ROLLING_RESTART, NODES_STOPPED_IN_TURN, NODES_STOPPED_TOGETHER ->
+                Row.keeping("One node or all nodes are stopped and started again.", "any");
             case FOLLOWER_KILLED,
                     FOLLOWER_FROZEN,
                     FOLLOWER_LOSES_POWER,

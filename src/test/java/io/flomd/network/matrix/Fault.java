@@ -18,6 +18,9 @@ enum Fault {
     REBOOT(Target.PERSISTENT_SERVER),
     DISK_PAUSES(Target.PERSISTENT_SERVER),
     DISK_FILLS(Target.PERSISTENT_SERVER),
+    ROLLING_RESTART(Target.ALL_NODES),
+    NODES_STOPPED_IN_TURN(Target.ALL_NODES),
+    NODES_STOPPED_TOGETHER(Target.ALL_NODES),
     FOLLOWER_KILLED(Target.FOLLOWER),
     FOLLOWER_FROZEN(Target.FOLLOWER),
     FOLLOWER_LOSES_POWER(Target.FOLLOWER),
@@ -53,7 +56,8 @@ enum Fault {
         LEADER,
         /** A port on which the leader serves its clients. */
         CLIENT_PORT,
-        OTHER_NODE
+        OTHER_NODE,
+        ALL_NODES
     }
 
     final Target target;
@@ -69,10 +73,13 @@ enum Fault {
 
     /** Whether no server can serve until {@link Outage#end} is called. */
     boolean isOutage() {
-        return target == Target.ONLY_SERVER || target == Target.PERSISTENT_SERVER;
+        return target == Target.ONLY_SERVER
+                || target == Target.PERSISTENT_SERVER
+                || this == NODES_STOPPED_IN_TURN
+                || this == NODES_STOPPED_TOGETHER;
     }
 
-    /** Whether the outage is short enough for a lease. */
+    /** Whether the outage must be short enough for a lease without a promise. */
     boolean isShortOutage() {
         return this == SERVER_CRASHES || this == RESTART || this == DISK_PAUSES;
     }
@@ -85,6 +92,8 @@ enum Fault {
     List<Moment> moments() {
         if (target == Target.PERSISTENT_SERVER) {
             return List.of(Moment.HOLDING, Moment.STARTING, Moment.ENDING);
+        } else if (target == Target.ALL_NODES) {
+            return List.of(Moment.HOLDING);
         } else if (this == FIREWALL_CLUSTER_IN) {
             return List.of(Moment.HOLDING, Moment.STARTING, Moment.GRANT, Moment.RELEASE);
         }
@@ -114,6 +123,18 @@ enum Fault {
             case REBOOT -> {
                 nodes.stop(node);
                 nodes.isolate(nodes.host(node));
+            }
+            case ROLLING_RESTART -> {
+                for (String name : nodes.names()) {
+                    nodes.stop(name);
+                    nodes.start(name);
+                    nodes.awaitReady(name);
+                }
+            }
+            case NODES_STOPPED_IN_TURN -> nodes.names().forEach(nodes::stop);
+            case NODES_STOPPED_TOGETHER -> {
+                nodes.others(node).forEach(other -> nodes.host(other).signalAll("TERM"));
+                nodes.stop(node);
             }
             case DISK_FILLS -> new Outage(site).fillDisk();
             case SERVER_CRASHES, FOLLOWER_KILLED, LEADER_KILLED -> nodes.kill(node);

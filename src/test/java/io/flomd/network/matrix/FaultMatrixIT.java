@@ -11,7 +11,6 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -80,7 +79,7 @@ class FaultMatrixIT {
                 trial.strike(new Random(options.hashCode()));
             }
             trial.watch();
-            evaluate(cell, trial, options);
+            evaluate(trial, options);
         } finally {
             if (site != null) {
                 site.close();
@@ -88,14 +87,11 @@ class FaultMatrixIT {
         }
     }
 
-    /** A cell with exactly its expected failures is reported as skipped, so that it never counts as a success. */
-    private static void evaluate(Cell cell, Trial trial, String options) {
-        Verdict verdict = new Verdict(trial.findings(), KnownDefect.expectedIn(cell));
-        String report = options + "\n" + trial.describe() + "\n  " + verdict;
+    private static void evaluate(Trial trial, String options) {
+        String report = options + "\n" + trial.describe();
         System.out.println(report);
-        assertThat(trial.serverViolations().isEmpty() && verdict.isAsExpected())
+        assertThat(trial.serverViolations().isEmpty() && trial.findings().isEmpty())
                 .withFailMessage(() -> report + "\n" + trial.output())
                 .isTrue();
-        Assumptions.assumeTrue(verdict.found().isEmpty(), "expected failures: " + verdict.expected());
     }
 }

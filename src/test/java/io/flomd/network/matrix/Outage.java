@@ -39,7 +39,9 @@ final class Outage {
     /** Fills the disk, and takes locks until the server needs more space. */
     void fillDisk() throws IOException {
         site.disk().fill();
-        try (FlomClient client = new FlomClient(ClientSettings.of(new ServerAddress.Unix(nodes.socket(server))))) {
+        try (FlomClient client = new FlomClient(ClientSettings.builder(new ServerAddress.Unix(nodes.socket(server)))
+                .reconnectTimeout(Duration.ZERO)
+                .build())) {
             LockRequest request = LockRequest.of("r".repeat(1_000));
             client.tryAcquireUninterruptibly(request).orElseThrow().release();
             assertThatThrownBy(() -> {
@@ -59,6 +61,10 @@ final class Outage {
     boolean end(Fault fault, long began) throws IOException {
         switch (fault) {
             case SERVER_CRASHES, RESTART -> {}
+            case NODES_STOPPED_IN_TURN, NODES_STOPPED_TOGETHER -> {
+                Pause.until(began + 2 * Timers.SESSION);
+                nodes.names().forEach(nodes::start);
+            }
             case UPGRADE -> {
                 Pause.until(began + UNPACKING.toMillis());
                 site.removeClassArchive();

@@ -48,8 +48,8 @@ final class Timers {
     /** How long connections keep their locks after their node has been declared lost or has restarted. */
     static final long LOSS_GRACE = ClusterSettings.LOSS_GRACE.toMillis() + NEXT_ENTRY;
 
-    /** How long connections keep their locks after their node has closed them in an orderly stop. */
-    static final long STOP_GRACE = ClusterSettings.LOSS_GRACE.toMillis() / 5 + NEXT_ENTRY;
+    /** How long a client that does not return after an orderly stop keeps its locks. */
+    static final long RESTART_GRACE = millis("flom.cluster.restart-grace");
 
     /** If the failed node was the leader, its lease begins again when the next one is elected. */
     static final long NODE_FAILURE = ELECTION + NODE_LEASE + LOSS_GRACE;

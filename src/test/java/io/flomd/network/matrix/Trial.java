@@ -162,7 +162,7 @@ final class Trial {
         for (Client client : queueing) {
             Promise promise = FailureTable.promise(cell, client);
             long millis = promise.mustSurvive()
-                    ? (frozen ? FROZEN_KEEP_MILLIS : KEEP_MILLIS)
+                    ? Math.max(frozen ? FROZEN_KEEP_MILLIS : KEEP_MILLIS, promise.nextMillis() + Judge.SLACK_MILLIS)
                     : promise.nextMillis() + Judge.SLACK_MILLIS;
             watchUntil(nextFrom + millis, successors.get(client)::hasStarted);
         }

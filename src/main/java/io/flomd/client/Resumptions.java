@@ -1,0 +1,132 @@
+package io.flomd.client;
+
+import io.flomd.client.ServerCalls.Attempts;
+import io.flomd.client.transport.AsyncThreads;
+import io.flomd.text.EscapedText;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.FlomMessage.LockAnswer;
+import io.flomd.wire.LeaseReplyAttributes;
+import io.flomd.wire.PromiseAttributes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resumes the connections that a stopping server has suspended with a promise. Each gets a thread, which looks for a
+ * server until the promise can no longer be trusted. A connection that the application has closed meanwhile is resumed
+ * too, so that its locks become free. Thread-safe.
+ */
+final class Resumptions {
+    private final ClientSettings settings;
+    /** These calls are not the client's own, because they continue while it closes. */
+    private final ServerCalls calls;
+
+    private final ChangeSignal changes = new ChangeSignal();
+    private final AtomicInteger running = new AtomicInteger();
+    /** Numbers the attempts, so that a late one cannot take a session from a newer one. */
+    private final AtomicLong lastAttempt = new AtomicLong();
+
+    Resumptions(ServerCalls calls) {
+        this.settings = calls.settings;
+        this.calls = calls;
+    }
+
+    /** Announces a call of {@link #start}, so that a client that closes in between waits for it. */
+    void expect() {
+        running.incrementAndGet();
+    }
+
+    void start(Connection suspended) {
+        AsyncThreads.run(() -> {
+            try {
+                resume(suspended);
+            } finally {
+                running.decrementAndGet();
+                changes.announce();
+            }
+        });
+    }
+
+    private void resume(Connection suspended) {
+        long now = System.nanoTime();
+        long leftNanos = Math.max(0, suspended.trustedUntilNanos() - now);
+        Patience patience = new Patience(new Patience.Limits(0, 0, leftNanos), null, settings, now, now);
+        patience.onQueued(now);
+        patience.onQueueLost(Refusals.shuttingDown(suspended.server()), now);
+        try {
+            calls.run(
+                    new Call(now, false, null, null, null),
+                    patience,
+                    (carrier, attempts) -> attempt(suspended, carrier, attempts) ? carrier : null);
+        } catch (RuntimeException | InterruptedException e) {
+            suspended.endPromise(null);
+        }
+    }
+
+    /** Returns whether the session is resumed or known to be lost. */
+    private boolean attempt(Connection suspended, Connection carrier, Attempts attempts) throws InterruptedException {
+        LeaseReplyAttributes promise = suspended.promise();
+        if (promise == null) {
+            carrier.close();
+            return true;
+        }
+        FlomMessage.LockRequest message = LeaseRpc.message(settings, null, settings.process())
+                .promising(new PromiseAttributes(
+                        promise.promise(), lastAttempt.incrementAndGet() + "@" + promise.secret()));
+        // The reader thread hands the connection over, so that the session misses no later message.
+        CompletableFuture<@Nullable FlomException> outcome = new CompletableFuture<>();
+        carrier.enableHeartbeats(this);
+        carrier.onEnd(end -> outcome.complete(Refusals.ended(settings, carrier, end, end.detail())));
+        carrier.query(carrier.announcing(message), answer -> outcome.complete(onAnswer(suspended, carrier, answer)));
+        long limitNanos = Math.min(attempts.answerNanos(carrier), SessionTimeout.OF_CONNECTION.heartbeatNanos());
+        Future<?> timer = AsyncThreads.runAfter(limitNanos, carrier::close);
+        FlomException failure = outcome.join();
+        timer.cancel(false);
+        if (failure != null) {
+            carrier.close();
+            attempts.onFailure(carrier, failure);
+            return false;
+        }
+        attempts.onAnswer(carrier);
+        if (suspended.isOver()) {
+            carrier.closeAfterHandover(settings.nodeTimeout());
+        }
+        return true;
+    }
+
+    /** Returns why another attempt is needed, or null if none is. */
+    private @Nullable FlomException onAnswer(Connection suspended, Connection carrier, LockAnswer answer) {
+        try {
+            ClientTls.checkPeerId(settings, carrier, answer.peerId());
+        } catch (FlomException impostor) {
+            return impostor;
+        }
+        LeaseReplyAttributes reply = answer.lease();
+        if (reply != null && reply.state().equals(LeaseReplyAttributes.RESUMED)) {
+            return suspended.resumeOn(carrier) ? null : Refusals.silence(carrier.server());
+        } else if (reply != null && reply.isTemporary()) {
+            return Refusals.temporary(carrier.server());
+        }
+        String why = reply == null ? "it runs an earlier release" : EscapedText.plain(LeaseRpc.why(reply));
+        suspended.endPromise("server " + carrier.server() + " cannot resume the session: " + why);
+        return null;
+    }
+
+    /**
+     * Waits until all connections are resumed or lost.
+     *
+     * @param deadlineNanos null to wait for as long as their promises hold
+     */
+    void await(@Nullable Long deadlineNanos) {
+        if (running.get() > 0) {
+            changes.awaitUninterruptibly(() -> running.get() == 0, deadlineNanos);
+        }
+    }
+
+    /** Gives up all promises, now and later. */
+    void close() {
+        calls.close();
+    }
+}

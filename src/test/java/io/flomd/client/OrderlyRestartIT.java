@@ -1,0 +1,271 @@
+package io.flomd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.FlomApplication;
+import io.flomd.cli.CommandRun;
+import io.flomd.engine.LockEngine;
+import io.flomd.network.Jvm;
+import io.flomd.network.PackagedService;
+import io.flomd.server.Drain;
+import io.flomd.table.LockTable;
+import io.flomd.table.WholeTable;
+import io.flomd.table.model.LockView;
+import io.flomd.testing.FreePorts;
+import io.flomd.testing.ServerPlace;
+import io.flomd.tls.TestAuthority;
+import io.flomd.tls.TlsFiles;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.MessageWriter;
+import io.flomd.wire.PromiseAttributes;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** Checks what the Java client and flom do while a persistent server is stopped and started again. */
+class OrderlyRestartIT {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private final int port = FreePorts.one();
+    private final List<FlomClient> clients = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<String> options = new ArrayList<>();
+    private @Nullable ClientTls tls;
+    private ConfigurableApplicationContext server;
+
+    @TempDir
+    Path dir;
+
+    private List<String> arguments(String data) {
+        List<String> all = new ArrayList<>(options);
+        all.addAll(List.of(
+                "--server.port=0",
+                "--flom.discovery.enabled=false",
+                "--flom.daemon.unicast-port=" + port,
+                "--flom.cluster.data-directory=" + dir.resolve(data)));
+        return all;
+    }
+
+    private void start(String data) {
+        server = SpringApplication.run(FlomApplication.class, arguments(data).toArray(String[]::new));
+        await().atMost(LIMIT).until(() -> engine().query(LockTable::level) == LockTable.NEWEST_LEVEL);
+    }
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+        clients.forEach(FlomClient::close);
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    private LockEngine engine() {
+        return server.getBean(LockEngine.class);
+    }
+
+    private List<LockView.Holder> holders() {
+        return engine().query(WholeTable::view).resources().stream()
+                .flatMap(resource -> resource.holders().stream())
+                .toList();
+    }
+
+    private FlomClient client(int at, boolean hasLease) {
+        FlomClient client = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", at))
+                .lease(hasLease ? Duration.ofSeconds(30) : null)
+                .tls(tls)
+                .build());
+        clients.add(client);
+        return client;
+    }
+
+    private static <T> T get(Future<T> result) throws Exception {
+        return result.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyChangeDuringTheOutageArrivesOverTls(boolean hasLease) throws Exception {
+        TestAuthority authority = new TestAuthority(dir);
+        TlsFiles own = authority.files("server");
+        options.add("--flom.tls.certificate=" + own.certificate());
+        options.add("--flom.tls.private-key=" + own.privateKey());
+        options.add("--flom.tls.ca-certificate=" + own.caCertificate());
+        tls = ClientTls.of(authority.files("client"));
+        start("data");
+        FlomClient client = client(port, hasLease);
+        HeldLock kept = client.acquire(LockRequest.of("/kept"));
+        HeldLock released = client.acquire(LockRequest.of("/released"));
+        HeldLock number = client.acquire(LockRequest.of("_S_numbers[1]").keepingUnusedFor(Duration.ofHours(1)));
+        HeldLock pair = client.acquire(LockRequest.of("/a").and(LockRequest.of("/b")));
+        HeldLock only = client(port, hasLease).acquire(LockRequest.of("/only"));
+        Future<HeldLock> waiter = client.acquireAsync(LockRequest.of("/only"));
+
+        server.close();
+        released.release();
+        only.release();
+        pair.parts().get(0).release();
+        Future<?> commit = threads.submit(number::release);
+        assertThat(kept.isHeld()).isTrue();
+        start("data");
+
+        get(commit);
+        get(waiter).release();
+        FlomClient other = client(port, false);
+        other.acquire(LockRequest.of("/released").and(LockRequest.of("/a")).waitingAtMost(LIMIT))
+                .release();
+        assertThat(other.acquire(LockRequest.of("_S_numbers[1]")).element()).isEqualTo("2");
+        assertThat(other.tryAcquire(LockRequest.of("/b").notWaiting())).isEmpty();
+        HeldLock later = client.acquire(LockRequest.of("/later"));
+
+        server.close();
+        start("data");
+        await().atMost(LIMIT)
+                .until(() -> holders().stream()
+                        .anyMatch(one -> one.token() == later.token().orElseThrow()));
+        await().atMost(LIMIT)
+                .until(() -> holders().stream()
+                        .allMatch(one -> engine().query(table -> table.promiseTo(one.session())) == 0));
+        assertThat(holders())
+                .extracting(LockView.Holder::token)
+                .contains(kept.token().orElseThrow());
+        assertThat(List.of(kept, later, pair)).allMatch(HeldLock::isHeld);
+        client.close();
+        other.acquire(LockRequest.of("/kept").waitingAtMost(LIMIT));
+    }
+
+    @Test
+    void flomStaysUntilItsReleaseIsStored() throws Exception {
+        start("data");
+        List<Future<CommandRun>> runs = new ArrayList<>();
+        List<String> kinds = List.of("-r /plain", "-r /leased --lease", "-r /kept --keep=1h --keep-if=success");
+        for (String kind : kinds) {
+            List<String> words = new ArrayList<>(List.of(kind.split(" ", -1)));
+            String job = "cd $0; echo >>log; until [ -e go ]; do sleep 0.1; done; echo >>log";
+            words.addAll(List.of("--", "sh", "-c", job, dir.toString()));
+            runs.add(threads.submit(() -> CommandRun.at(port, words.toArray(String[]::new))));
+        }
+        await().atMost(LIMIT).until(() -> dir.resolve("log").toFile().length() == kinds.size());
+        server.close();
+        Files.createFile(dir.resolve("go"));
+        await().atMost(LIMIT).until(() -> dir.resolve("log").toFile().length() == 2L * kinds.size());
+        // The library alone would give up after its close timeout of one second.
+        await().during(Duration.ofSeconds(3))
+                .atMost(LIMIT)
+                .until(() -> runs.stream().noneMatch(Future::isDone));
+        start("data");
+        for (Future<CommandRun> run : runs) {
+            assertThat(get(run)).isEqualTo(new CommandRun(0, "", ""));
+        }
+        assertThat(holders()).singleElement().matches(holder -> holder.session().isKept());
+    }
+
+    @Test
+    void clientsLearnOfRevocationAndOfLostData() throws Exception {
+        start("data");
+        try (ServerPlace cutOff = new ServerPlace(port)) {
+            List<HeldLock> revoked = List.of(
+                    client(cutOff.port(), false).acquire(LockRequest.of("/a")),
+                    client(cutOff.port(), true).acquire(LockRequest.of("/b")));
+            server.close();
+            cutOff.end();
+            start("data");
+            List<HeldLock> forgotten = List.of(
+                    client(port, false).acquire(LockRequest.of("/c")),
+                    client(port, true).acquire(LockRequest.of("/d")));
+            assertThat(server.getBean(MeterRegistry.class)
+                            .get("flom.sessions.absent")
+                            .gauge()
+                            .value())
+                    .isEqualTo(2);
+            String url =
+                    "--show-url=http://127.0.0.1:" + server.getEnvironment().getProperty("local.server.port");
+            assertThat(CommandRun.of("--show", url).out().lines().filter(line -> line.contains("not returned")))
+                    .hasSize(2);
+            assertThat(revoked).allMatch(HeldLock::isHeld);
+
+            holders().stream()
+                    .filter(one -> one.name().text().matches("/[ab]"))
+                    .forEach(one -> engine().revoke(one.session(), one.name(), one.request(), "test"));
+            cutOff.begin(port);
+            awaitLoss(revoked);
+
+            server.close();
+            start("empty");
+            awaitLoss(forgotten);
+        }
+    }
+
+    private static void awaitLoss(List<HeldLock> locks) {
+        await().atMost(LIMIT).until(() -> locks.stream().noneMatch(HeldLock::isHeld));
+        assertThat(locks).allMatch(lock -> lock.loss().kind() == LockLoss.Kind.CLOSED_BY_SERVER);
+    }
+
+    @Test
+    void requestedShutdownPromisesNothing() throws Exception {
+        start("data");
+        HeldLock lock = client(port, false).acquire(LockRequest.of("/job"));
+        server.getBean(Drain.class).shutDownNow();
+        await().atMost(LIMIT).until(() -> !lock.isHeld());
+    }
+
+    /** Prints how long the stop takes. The server is a process of its own, which halves the need for descriptors. */
+    @Test
+    @Tag("release")
+    void promisesTenThousandSessions() throws Exception {
+        List<String> command = new ArrayList<>(List.of(Jvm.program()));
+        command.addAll(PackagedService.arguments());
+        command.addAll(arguments("data"));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("log").toFile())
+                .start();
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            client(port, false)
+                    .acquire(LockRequest.of("ready").waitingAtMost(LIMIT))
+                    .release();
+            for (int i = 0; i < 10_000; i++) {
+                sockets.add(new Socket("127.0.0.1", port));
+                sockets.get(i).setSoTimeout((int) LIMIT.toMillis());
+                FlomMessage request = new FlomMessage.LockRequest(null, "r" + i, 5, false, 1, true, 0, true)
+                        .promising(PromiseAttributes.ACCEPTS);
+                sockets.get(i).getOutputStream().write(MessageWriter.encode(request));
+                assertThat(sockets.get(i).getInputStream().read()).isPositive();
+            }
+            long start = System.nanoTime();
+            process.destroy();
+            assertThat(process.waitFor()).isZero();
+            System.out.println("the stop took " + (System.nanoTime() - start) / 1_000_000 + " ms");
+            for (Socket socket : sockets) {
+                assertThat(socket.getInputStream())
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("state=\"promised\"");
+            }
+        } finally {
+            process.destroyForcibly();
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.flomd.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.table.model.Absence;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
+import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Seeds;
+import io.flomd.testing.Trace;
+import io.flomd.testing.Wish;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how the lock table honours promises. The table is restored from a snapshot before every command. */
+class PromisesTest {
+    private static final long SECOND = 1_000_000;
+    private static final long GRACE = 300 * SECOND;
+    private static final SessionInfo INFO = new SessionInfo("tcp", "client", null, 0);
+    private static final LeaseKey KEY = new LeaseKey(1 << 10, 1);
+    private static final LeaseKey OTHER = new LeaseKey(2 << 10, 2);
+
+    private LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
+    private long sessions;
+
+    private List<LockEffect> apply(LockCommand command) {
+        table = WholeTable.restore(WholeTable.snapshot(table));
+        return table.apply(CommandCodec.read(CommandCodec.write(command)));
+    }
+
+    private void at(long micros) {
+        apply(new LockCommand.Tick(0, micros, true));
+    }
+
+    private SessionId open() {
+        SessionId id = new SessionId(1, ++sessions);
+        apply(new LockCommand.OpenSession(id, 0, INFO));
+        return id;
+    }
+
+    private static List<LockView.Holder> holders(LockTable table) {
+        return WholeTable.view(table).resources().stream()
+                .flatMap(resource -> resource.holders().stream())
+                .toList();
+    }
+
+    private void suspendHolder(String... locks) {
+        SessionId id = open();
+        apply(new LockCommand.Acquire(id, 1, 0, Wish.of(locks).request()));
+        assertThat(apply(new LockCommand.MakePromise(id, 0, KEY, GRACE)))
+                .contains(new LockEffect.Promised(id, 1, GRACE));
+    }
+
+    private boolean resumes(SessionId id, LeaseKey key, long attempt) {
+        return apply(new LockCommand.Resume(id, 1, 0, key, 1, attempt)).contains(new LockEffect.Resumed(id, null));
+    }
+
+    private void lease(LeaseKey key, long ttl) {
+        apply(new LeaseCommand.Open(key, 0, INFO, ttl));
+        apply(new LeaseCommand.Acquire(key, 1, 0, Wish.of("/job").request(), LockTimes.NONE));
+    }
+
+    private long promise(LeaseKey key) {
+        apply(new LockCommand.MakePromise(key.session(), 0, key, GRACE));
+        return table.promiseTo(key.session());
+    }
+
+    private void assertFreeExactlyAt(long micros) {
+        at(micros - 1);
+        assertThat(holders(table)).isNotEmpty();
+        at(micros);
+        assertThat(holders(table)).isEmpty();
+        assertThat(table.absence()).isEqualTo(new Absence(0, 0));
+    }
+
+    @Test
+    void absentConnectionOutlivesItsNodeAndARecovery() {
+        suspendHolder("/job");
+        apply(new LockCommand.LoseNode(1, sessions, 0));
+        apply(new LockCommand.Recover(0));
+        at(SECOND);
+        assertThat(table.absence()).isEqualTo(new Absence(1, GRACE - SECOND));
+        assertFreeExactlyAt(GRACE);
+    }
+
+    @Test
+    void connectionEndsWithItsClientOnlyAfterConfirmation() {
+        suspendHolder("/job");
+        long token = holders(table).get(0).token();
+        SessionId unanswered = open();
+        assertThat(resumes(unanswered, KEY, 1)).isTrue();
+        apply(new LockCommand.CloseSession(unanswered, 3, 0));
+        SessionId next = open();
+        assertThat(resumes(next, KEY, 2)).isTrue();
+        assertThat(holders(table)).extracting(LockView.Holder::token).containsExactly(token);
+        apply(new LockCommand.EndPromise(next, 0, 1));
+        apply(new LockCommand.CloseSession(next, 3, 0));
+        assertThat(holders(table)).isEmpty();
+    }
+
+    @Test
+    void refusesWrongSecretAndLateAttempt() {
+        suspendHolder("/job");
+        assertThat(resumes(open(), OTHER, 1)).isFalse();
+        SessionId newer = open();
+        assertThat(resumes(newer, KEY, 3)).isTrue();
+        assertThat(resumes(open(), KEY, 2)).isFalse();
+        at(2 * GRACE);
+        assertThat(holders(table)).extracting(LockView.Holder::session).containsExactly(newer);
+    }
+
+    @Test
+    void revocationPreventsResumptionButKeepsTheOtherLocks() {
+        suspendHolder("/a", "/b");
+        LockView.Holder one = holders(table).get(0);
+        apply(new LockCommand.RevokeLock(one.session(), one.name(), one.request(), 0, "test"));
+        assertThat(resumes(open(), KEY, 1)).isFalse();
+        assertFreeExactlyAt(GRACE);
+    }
+
+    @Test
+    void leaseKeepsGraceTimeAfterRenewalAndLateConfirmation() {
+        lease(KEY, 30 * SECOND);
+        long first = promise(KEY);
+        promise(KEY);
+        at(100 * SECOND);
+        apply(new LockCommand.EndPromise(KEY.session(), 0, first));
+        apply(new LeaseCommand.Renew(KEY, 0));
+        assertFreeExactlyAt(100 * SECOND + GRACE);
+    }
+
+    @Test
+    void confirmationRestoresTimeToLive() {
+        lease(KEY, 30 * SECOND);
+        apply(new LockCommand.EndPromise(KEY.session(), 0, promise(KEY)));
+        assertFreeExactlyAt(30 * SECOND);
+    }
+
+    @Test
+    void promiseNeverShortensLease() {
+        lease(KEY, 2 * GRACE);
+        promise(KEY);
+        assertFreeExactlyAt(2 * GRACE);
+    }
+
+    @Test
+    void recoveryKeepsLockOfPromisedLease() {
+        lease(KEY, 30 * SECOND);
+        promise(KEY);
+        apply(new LockCommand.Recover(0));
+        assertFreeExactlyAt(GRACE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waiterKeepsItsPlaceOnlyIfItReturnsBeforeItsTurn(boolean returns) {
+        lease(OTHER, GRACE);
+        lease(KEY, GRACE);
+        SessionId later = open();
+        apply(new LockCommand.Acquire(later, 1, 0, Wish.of("/job").request()));
+        promise(KEY);
+        if (returns) {
+            apply(new LeaseCommand.Renew(KEY, 0));
+        }
+        apply(new LeaseCommand.End(OTHER, 0));
+        assertThat(holders(table))
+                .extracting(LockView.Holder::session)
+                .containsExactly(returns ? KEY.session() : later);
+    }
+
+    /** Adds promises and resumptions to random traces with every kind of resource and option. */
+    @Test
+    void absentSessionsGetNothingAndBlockNoWaiterInRandomTraces() {
+        Seeds.checkEach(200, random -> {
+            Trace trace = random.nextBoolean() ? CompoundTraces.of(random) : LeaseTraces.withOptions(random);
+            LockTable original = trace.newTable();
+            table = trace.newTable();
+            List<LockCommand> resumptions = new ArrayList<>();
+            for (LockCommand command : trace.commands()) {
+                check(original, command);
+                if (random.nextInt(12) == 0) {
+                    promiseAfter(command, original, resumptions, random);
+                } else if (!resumptions.isEmpty() && random.nextInt(6) == 0) {
+                    check(original, resumptions.remove(0));
+                }
+            }
+        });
+    }
+
+    private void promiseAfter(LockCommand command, LockTable original, List<LockCommand> resumptions, Random random) {
+        long grace = 1 + random.nextLong(20 * SECOND);
+        if (command instanceof LeaseCommand ofLease) {
+            check(original, new LockCommand.MakePromise(ofLease.key().session(), 0, ofLease.key(), grace));
+        } else if (command instanceof LockCommand.SessionCommand last) {
+            LeaseKey key = new LeaseKey(random.nextLong(), 0);
+            check(original, new LockCommand.MakePromise(last.session(), 0, key, grace));
+            SessionId next = new SessionId(999, ++sessions);
+            resumptions.add(new LockCommand.OpenSession(next, 0, INFO));
+            resumptions.add(new LockCommand.Resume(next, 1, 0, key, last.number(), 1));
+            resumptions.add(new LockCommand.EndPromise(next, 0, random.nextBoolean() ? last.number() : 0));
+            resumptions.add(new LockCommand.CloseSession(next, last.number() + 2, 0));
+        }
+    }
+
+    private void check(LockTable original, LockCommand command) {
+        List<LockEffect> effects = original.apply(command);
+        assertThat(apply(command)).as("%s on a restored table", command).isEqualTo(effects);
+        for (LockEffect effect : effects) {
+            Session session = effect instanceof LockEffect.Granted ? original.sessions.get(effect.session()) : null;
+            // Deadlines that were due are handled before the promise.
+            assertThat(session != null && session.isAbsent() && !(command instanceof LockCommand.MakePromise))
+                    .as("%s grants to an absent session", command)
+                    .isFalse();
+        }
+        for (LockView.Resource resource : WholeTable.view(original).resources()) {
+            if (resource.name().type().hasModes() && resource.holders().isEmpty() && !original.hasOverdueWork()) {
+                assertThat(resource.waiters()).as("waiters for a free resource").isEmpty();
+            }
+        }
+    }
+}
