@@ -13,6 +13,7 @@ import time
 from collections import defaultdict
 from pathlib import Path
 
+from relay import Relay
 from service import PROJECT, Service, free_ports
 from stage import PROGRAMS, Program, environment
 
@@ -48,6 +49,14 @@ def hand_over(holder: Program, waiter: Program) -> float:
     return float(acquired["time"] - released["time"]) * 1000
 
 
+def count_distant_locks(service: Service) -> float:
+    """Return how many locks a second 200 asyncio tasks take, each with its own name, if an answer needs 50 ms."""
+    with Relay(service.port) as relay:
+        relay.latency = 0.05
+        command = (sys.executable, str(PROGRAMS / "worker_habits.py"), "many_tasks", "/distant", "15")
+        return float(Program(command, environment(FLOM_URL=relay.url)).expect("counted")["rate"])
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=3)
@@ -78,7 +87,9 @@ def main() -> None:
                 samples["handover from holder to waiter, ms"][name] += [
                     hand_over(*programs[:2]) for _ in range(HAND_OVERS)
                 ]
+        distant = statistics.median(count_distant_locks(service) for _ in range(arguments.rounds))
 
+    print(f"200 asyncio tasks, 50 ms of latency: {distant:.0f} locks/s\n")
     print("| |", " | ".join(LIBRARIES), "|")
     print("|---" * (len(LIBRARIES) + 1) + "|")
     for row, by_library in samples.items():

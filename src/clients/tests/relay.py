@@ -6,6 +6,7 @@ import contextlib
 import socket
 import socketserver
 import threading
+import time
 
 
 class Relay(socketserver.ThreadingTCPServer):
@@ -20,6 +21,7 @@ class Relay(socketserver.ThreadingTCPServer):
         self.url = f"http://127.0.0.1:{self.port}"
         self.target_port = target_port
         self.buffers_streams = False
+        self.latency = 0.0
         self.live: set[socket.socket] = set()
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
@@ -53,6 +55,8 @@ class _Handler(socketserver.BaseRequestHandler):
             while data := source.recv(65536):
                 if self.server.buffers_streams and b"text/event-stream" in data:
                     return
+                if target is self.request:
+                    time.sleep(self.server.latency)
                 if source in self.server.live:
                     target.sendall(data)
         if source in self.server.live:

@@ -15,17 +15,27 @@ import scenarios_of_languages
 import scenarios_of_leases
 import scenarios_of_packages
 import scenarios_of_restarts
+import scenarios_of_workers
 from service import PROJECT, Service
 from stage import SCENARIOS, Scenario, Stage
 
 # Importing these modules has added their scenarios to the list.
-MODULES = (scenarios_of_restarts, scenarios_of_leases, scenarios, scenarios_of_languages, scenarios_of_packages)
-CONCURRENCY = 28
+MODULES = (
+    scenarios_of_restarts,
+    scenarios_of_leases,
+    scenarios,
+    scenarios_of_languages,
+    scenarios_of_packages,
+    scenarios_of_workers,
+)
+CONCURRENCY = 20
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("pattern", nargs="?", default="", help="run only those whose CLIENT:NAME contains this text")
+    parser.add_argument(
+        "pattern", nargs="?", default="", help="run only those of this module, or whose CLIENT:NAME contains this text"
+    )
     parser.add_argument("--jar", type=Path, default=PROJECT / "target/flomd.jar")
     parser.add_argument(
         "--old-jar", type=Path, help="a release without the parameter 'kind'; by default it is imitated"
@@ -62,7 +72,9 @@ def main() -> int:
                     executor.submit(passes, title, scenario, client)
                     for scenario in SCENARIOS
                     for client in scenario.clients
-                    if scenario.alone == alone and arguments.pattern in (title := f"{client}:{scenario.run.__name__}")
+                    if scenario.alone == alone
+                    if arguments.pattern in (title := f"{client}:{scenario.run.__name__}")
+                    or arguments.pattern == scenario.run.__module__
                 ]
     passed = sum(run.result() for run in runs)
     print(f"clients: {passed} passed, {len(runs) - passed} failed")

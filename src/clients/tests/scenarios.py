@@ -290,7 +290,7 @@ def an_unreachable_service_is_reported_with_each_address(stage: Stage) -> None:
     assert stage.proxy.url in message
 
 
-@scenario()
+@scenario(alone=True)
 def an_unreachable_service_is_reported_when_an_idle_lease_is_reused(stage: Stage) -> None:
     driver = stage.driver(timeoutMs=1500)
     driver.enter(stage.name)
@@ -300,7 +300,7 @@ def an_unreachable_service_is_reported_when_an_idle_lease_is_reused(stage: Stage
     driver.expect("error", type="UnavailableError")
 
 
-@scenario()
+@scenario(alone=True)
 def a_release_that_cannot_be_sent_is_a_warning(stage: Stage) -> None:
     driver = stage.driver(timeoutMs=1500)
     driver.enter(stage.name, waitMs=60_000)

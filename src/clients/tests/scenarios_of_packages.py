@@ -80,8 +80,15 @@ def the_tarball_runs_the_readme_in_an_empty_project(stage: Stage) -> None:
     ]
     assert re.fullmatch(r"writing the report with fencing token \d+n\n", outputs[0])
 
+    (stage.folder / "app.js").write_text(examples(stage, CLIENTS / "node/README.md", "js")[0])
+    esbuild = PROJECT / "target/clients/node_modules/.bin/esbuild"
+    run(stage, esbuild, "app.js", "--bundle", "--platform=node", "--format=esm", "--outfile=bundle.mjs")
+    assert "fencing token" in run(stage, "node", "bundle.mjs")
+
     (stage.folder / "typed.ts").write_text(
         "import { Client } from 'flomd';\n"
+        "import { FakeClient } from 'flomd/testing';\n"
+        "export const fake: Client = new FakeClient();\n"
         "export const token: bigint = await new Client().withLock('a', (lock) => lock.token);\n"
         "// @ts-expect-error\n"
         "await new Client().acquire('a', { wait: 1 });\n"
@@ -116,6 +123,27 @@ def the_installed_package_works_in_jest_with_its_default_settings(stage: Stage) 
         test('locks', async () => {
           const client = new Client();
           await expect(client.withLock('/jest', () => 7)).resolves.toBe(7);
-          await expect(client.withLock('/jest', () => client.acquire('/jest'))).rejects.toThrow(DeadlockError);
+          const again = () => client.acquire('/jest', { deadlockAfterMs: 0 });
+          await expect(client.withLock('/jest', again)).rejects.toThrow(DeadlockError);
         }, 60000);""")
+    run(stage, PROJECT / "target/clients/node_modules/.bin/jest", "--no-cache", FLOM_URL=stage.service.url)
+
+
+@scenario("node")
+def the_lease_is_kept_under_the_fake_timers_of_jest(stage: Stage) -> None:
+    (stage.folder / "package.json").write_text(json.dumps({"jest": {"transform": {}}}))
+    shutil.copytree(CLIENTS / "node", stage.folder / "node_modules/flomd")
+    (stage.folder / "timers.test.js").write_text("""
+        const realTimeout = setTimeout;
+        jest.useFakeTimers({ now: 0 });
+        const { Client } = require('flomd');
+        const { FakeClient } = require('flomd/testing');
+        const hold = (client) => client.withLock('/jest-timers', async ({ signal }) => {
+          jest.advanceTimersByTime(3600000);
+          jest.runAllTimers();
+          signal.throwIfAborted();
+          await new Promise((resolve) => realTimeout(resolve, 9000));
+        });
+        test('locks', () => Promise.all([new Client(undefined, { ttlMs: 8000 }), new FakeClient()].map(hold)), 60000);
+        """)
     run(stage, PROJECT / "target/clients/node_modules/.bin/jest", "--no-cache", FLOM_URL=stage.service.url)

@@ -44,7 +44,7 @@ def scenario(*clients: str, alone: bool = False) -> Callable[[Callable[[Stage], 
     """Add a function to the list of scenarios, for the given clients.
 
     The default omits asyncio, which differs from python only in how a block begins and ends. A scenario that
-    needs all processors runs alone, after the others.
+    needs all processors, or a prompt answer, runs alone, after the others.
     """
     return lambda run: SCENARIOS.append(Scenario(run, clients or ("python", "node"), alone))
 

@@ -35,6 +35,11 @@ export interface LockOptions {
   priority?: number;
   /** What the lock is for, as operators and other clients see it. */
   reason?: string;
+  /**
+   * How long a deadlock must last before it is a {@link DeadlockError}. Defaults to 10 seconds. Raise it if a callback
+   * that holds a lock awaits this request for longer, but stops by itself, as in a `Promise.race`.
+   */
+  deadlockAfterMs?: number;
   /** Withdraws the request while it waits. As in the Web Locks API, it has no effect after the grant. */
   signal?: AbortSignal;
 }

@@ -2,8 +2,8 @@
 
 // Finds the callback of withLock that awaits a new request, so that the server can detect deadlocks. This reads the
 // asynchronous stack. AsyncLocalStorage would also include work that a callback starts without awaiting it.
-const { randomUUID } = require('node:crypto');
-const { setImmediate: nextTurn } = require('node:timers/promises');
+const { randomUUID } = require('./builtins.js').crypto;
+const { setImmediate: nextTurn } = require('./builtins.js').timersPromises;
 
 const PREFIX = 'flomd block ';
 const MAX_FRAMES = 200;

@@ -1,6 +1,6 @@
 'use strict';
 
-const { clearTimeout, setTimeout } = require('node:timers');
+const { clearTimeout, setTimeout } = require('./builtins.js').timers;
 
 // Node drops a signal whose listener is removed before it runs, so brief requests do not listen at all.
 const LISTEN_AFTER_MS = 100;

@@ -1,9 +1,9 @@
 'use strict';
 
-const { readFileSync } = require('node:fs');
-const { hostname, userInfo } = require('node:os');
-const { basename } = require('node:path');
-const { types } = require('node:util');
+const { readFileSync } = require('./builtins.js').fs;
+const { hostname, userInfo } = require('./builtins.js').os;
+const { basename } = require('./builtins.js').path;
+const { types } = require('./builtins.js').util;
 const { newOwner, runBlock } = require('./blocks.js');
 const { cancellable } = require('./cancellation.js');
 const { quote } = require('./errors.js');
@@ -22,6 +22,9 @@ const DEFAULT_URL = 'http://127.0.0.1:8080';
 const DEFAULT_SEARCH_MS = 360_000;
 // The longest time that one server may take to answer, before the next one is tried.
 const MAX_RESPONSE_MS = 5000;
+const DEFAULT_DEADLOCK_AFTER_MS = 10_000;
+// The key of an internal option, with which a FakeClient passes its own Service.
+const SERVICE = Symbol('service');
 
 /**
  * The entry point of the library. Its documentation is in api.d.ts.
@@ -34,9 +37,13 @@ class Client {
 
   /**
    * @param {string | readonly string[]} [url]
-   * @param {api.ClientOptions} [options]
+   * @param {api.ClientOptions & { [SERVICE]?: Service }} [options]
    */
   constructor(url = process.env.FLOM_URL || DEFAULT_URL, options = {}) {
+    if (options[SERVICE]) {
+      this.#service = options[SERVICE];
+      return;
+    }
     const { FLOM_TOKEN, FLOM_CA_FILE } = process.env;
     const {
       token = FLOM_TOKEN,
@@ -57,7 +64,7 @@ class Client {
     const transport = new Transport(
       urls,
       token,
-      caFile ? readFileSync(caFile) : undefined,
+      caFile ? readAuthorities(caFile) : undefined,
       Math.min(ttlMs / 6, timeoutMs, MAX_RESPONSE_MS),
     );
     this.#service = new Service(transport, {
@@ -80,8 +87,7 @@ class Client {
     if (typeof options === 'function' && callback === undefined) return this.withLock(resource, {}, options);
     if (typeof options === 'function' || typeof callback !== 'function')
       throw new TypeError('the last argument must be the callback');
-    const owner = await newOwner();
-    const lock = await this.#acquire(resource, options, owner);
+    const { lock, owner } = await this.#acquire(resource, options, await newOwner());
     let result;
     try {
       lock.signal.throwIfAborted();
@@ -107,7 +113,7 @@ class Client {
    * @returns {Promise<api.HeldLock>}
    */
   async acquire(resource, options = {}) {
-    return this.#acquire(resource, options, await newOwner());
+    return (await this.#acquire(resource, options, await newOwner())).lock;
   }
 
   /**
@@ -127,18 +133,30 @@ class Client {
   async #acquire(resource, options = {}, owner) {
     if (typeof options !== 'object')
       throw new TypeError(`the options must be an object, such as { waitMs: 5000 }, not ${quote(options)}`);
-    const { waitMs = Infinity, holdMs, keepMs, shared = false, priority, reason, signal, ...unknown } = options;
+    const {
+      waitMs = Infinity,
+      holdMs,
+      keepMs,
+      shared = false,
+      priority,
+      reason,
+      signal,
+      deadlockAfterMs = DEFAULT_DEADLOCK_AFTER_MS,
+      ...unknown
+    } = options;
     rejectUnknown(unknown);
-    if (typeof waitMs !== 'number' || !(waitMs >= 0))
-      throw new RangeError(`waitMs must be a number of at least 0, not ${waitMs}`);
+    requireTime('waitMs', waitMs);
+    requireTime('deadlockAfterMs', deadlockAfterMs);
     const request = new Request(this.#service, {
       resource: parametersOf(resource, shared),
       options: { hold: duration(holdMs), keep: duration(keepMs), priority, reason },
       waitMs,
       holdMs: holdMs ?? Infinity,
+      deadlockAfterMs,
       owner,
     });
-    return new HeldLock(request, await cancellable(signal, (cancelled) => request.run(cancelled)));
+    const lock = new HeldLock(request, await cancellable(signal, (cancelled) => request.run(cancelled)));
+    return { lock, owner: request.owner };
   }
 }
 
@@ -173,6 +191,23 @@ function isTexts(value) {
   return Array.isArray(value) && value.every((item) => typeof item === 'string');
 }
 
+/** @param {string} file */
+function readAuthorities(file) {
+  // PEM is ASCII, so this decodes UTF-16 and removes byte order marks, even in a concatenation of files.
+  const pem = Buffer.from(readFileSync(file).filter((byte) => byte > 0 && byte < 0x80));
+  if (!pem.includes('CERTIFICATE-----')) throw new TypeError(`${file} contains no PEM certificate (BEGIN CERTIFICATE)`);
+  return pem;
+}
+
+/**
+ * @param {string} option
+ * @param {unknown} value
+ */
+function requireTime(option, value) {
+  if (typeof value !== 'number' || !(value >= 0))
+    throw new RangeError(`${option} must be a number of at least 0, not ${value}`);
+}
+
 /** @param {object} unknown */
 function rejectUnknown(unknown) {
   const [option] = Object.keys(unknown);
@@ -192,3 +227,6 @@ function describeProcess() {
 }
 
 exports.Client = Client;
+exports.SERVICE = SERVICE;
+exports.describeProcess = describeProcess;
+exports.rejectUnknown = rejectUnknown;

@@ -1,7 +1,7 @@
 'use strict';
 
 // The worker thread of a Courier. It answers each token with whether it has renewed the lease.
-const { workerData } = require('node:worker_threads');
+const { workerData } = require('./builtins.js').workerThreads;
 const { Transport } = require('./transport.js');
 
 const { port, secret, timeoutMs, urls, ca } = workerData;

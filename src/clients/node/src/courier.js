@@ -1,7 +1,7 @@
 'use strict';
 
-const { join } = require('node:path');
-const { MessageChannel, Worker, receiveMessageOnPort } = require('node:worker_threads');
+const { join } = require('./builtins.js').path;
+const { MessageChannel, Worker, receiveMessageOnPort } = require('./builtins.js').workerThreads;
 const { Deadline } = require('./time.js');
 
 /**

@@ -1,14 +1,16 @@
 'use strict';
 
-const { once } = require('node:events');
-const { readSync } = require('node:fs');
-const http = require('node:http');
-const net = require('node:net');
-const { Duplex } = require('node:stream');
-const { finished } = require('node:stream/promises');
-const tls = require('node:tls');
+const { once } = require('./builtins.js').events;
+const { readSync } = require('./builtins.js').fs;
+const http = require('./builtins.js').http;
+const net = require('./builtins.js').net;
+const { Duplex } = require('./builtins.js').stream;
+const { finished } = require('./builtins.js').streamPromises;
+const tls = require('./builtins.js').tls;
 const { startTimeout } = require('./time.js');
 
+/** @import { IncomingMessage, OutgoingHttpHeaders } from 'node:http' */
+/** @import { Socket } from 'node:net' */
 /** @import { Transport } from './transport.js' */
 /** @typedef {{ number?: number, reason?: string, loss?: string, promise?: number, graceMs?: number }} LeaseEvent */
 
@@ -19,7 +21,7 @@ const MAX_EVENT_LENGTH = 1 << 16;
 /** One event stream of a lease. Its connection also shows the server that this process lives. */
 class EventStream {
   #controller = new AbortController();
-  /** @type {net.Socket | undefined} */
+  /** @type {Socket | undefined} */
   #socket;
   #isReporting = false;
   #rest = '';
@@ -47,7 +49,7 @@ class EventStream {
    * Reads the stream until it ends, fails or is closed.
    *
    * @param {Transport} transport
-   * @param {http.OutgoingHttpHeaders} headers
+   * @param {OutgoingHttpHeaders} headers
    * @param {number | undefined} attachment
    * @param {(kind: string | undefined, event: LeaseEvent) => void} onEvent a heartbeat has no kind
    */
@@ -69,7 +71,7 @@ class EventStream {
         isSecure
           ? tls.connect({ socket: plain, host, servername: net.isIP(host) ? undefined : host, ca: server.ca })
           : plain;
-      /** @type {http.IncomingMessage} */
+      /** @type {IncomingMessage} */
       const response = await new Promise((resolve, reject) => {
         http
           .get(
@@ -117,7 +119,7 @@ class EventStream {
  * Keeps the promise that only the end of the process closes the connection in an orderly way. HTTP and TLS close their
  * socket after any error, so they get this wrapper instead.
  *
- * @param {net.Socket} socket
+ * @param {Socket} socket
  */
 function closedOnlyByReset(socket) {
   const wrapper = new Duplex({

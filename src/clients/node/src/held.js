@@ -1,6 +1,6 @@
 'use strict';
 
-const { setTimeout: sleep } = require('node:timers/promises');
+const { setTimeout: sleep } = require('./builtins.js').timersPromises;
 const { LockLostError, UnavailableError } = require('./errors.js');
 const { Deadline, backoffMs, duration } = require('./time.js');
 

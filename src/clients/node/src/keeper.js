@@ -1,7 +1,7 @@
 'use strict';
 
-const { clearTimeout, setTimeout } = require('node:timers');
-const { setTimeout: sleep } = require('node:timers/promises');
+const { clearTimeout, setTimeout } = require('./builtins.js').timers;
+const { setTimeout: sleep } = require('./builtins.js').timersPromises;
 const { Courier } = require('./courier.js');
 const { EventStream } = require('./events.js');
 const { BLOCKED_MS, Deadline, backoffMs } = require('./time.js');
@@ -116,8 +116,8 @@ class Keeper {
     try {
       lease.courier ??= new Courier(lease.transport, lease.secret);
       await lease.courier.send(lease.validity.givenUp);
-    } catch (error) {
-      lease.lastFailure = String(error);
+    } catch {
+      // Without the worker, as in a bundle or a FakeClient, the ordinary renewals remain.
     }
   }
 

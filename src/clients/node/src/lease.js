@@ -1,6 +1,6 @@
 'use strict';
 
-const { randomUUID } = require('node:crypto');
+const { randomUUID } = require('./builtins.js').crypto;
 const { LockLostError } = require('./errors.js');
 const { Deadline } = require('./time.js');
 const { Validity } = require('./validity.js');

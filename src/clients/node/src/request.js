@@ -1,9 +1,9 @@
 'use strict';
 
-const { clearTimeout, setTimeout } = require('node:timers');
-const { LockBusyError, LockLostError, RefusedError, UnavailableError, quote } = require('./errors.js');
+const { clearTimeout, setTimeout } = require('./builtins.js').timers;
+const { DeadlockError, LockBusyError, LockLostError, RefusedError, UnavailableError, quote } = require('./errors.js');
 const { Claim } = require('./lease.js');
-const { Deadline, SAFETY_MARGIN, backoffMs, duration } = require('./time.js');
+const { Deadline, SAFETY_MARGIN, backoffMs, clocks, duration } = require('./time.js');
 
 /**
  * @import { Lease } from './lease.js'
@@ -14,7 +14,8 @@ const { Deadline, SAFETY_MARGIN, backoffMs, duration } = require('./time.js');
 /**
  * What a call asks for. `resource` and `options` are HTTP parameters.
  *
- * @typedef {{ resource: { resource: unknown }, options: object, waitMs: number, holdMs: number, owner: string }} Terms
+ * @typedef {{ resource: { resource: unknown }, options: object, waitMs: number, holdMs: number,
+ *   deadlockAfterMs: number, owner: string }} Terms
  */
 
 /** @typedef {{ lease: Lease, answer: Answer }} Grant */
@@ -32,6 +33,9 @@ class Request extends Claim {
   #outage;
   /** @type {Lease | undefined} */
   #lease;
+  /** @type {{ error: DeadlockError, end: Deadline } | undefined} a deadlock that a timeout in a callback may resolve */
+  #suspicion;
+  #hasEnduredDeadlock = false;
   #failures = 0;
   #hasWarned = false;
   #followsOrphans = false;
@@ -60,7 +64,7 @@ class Request extends Claim {
     signal.addEventListener('abort', () => this.wake());
     try {
       for (let isFirst = true; ; isFirst = false) {
-        const since = performance.now();
+        const since = clocks.monotonic();
         const woken = new Promise((resolve) => (this.wake = () => resolve(undefined)));
         const attempt = () => this.#ask(signal, since).catch((error) => this.#recover(error, since));
         const result = await (isFirst ? this.service.inTurn(this.label, attempt) : attempt());
@@ -109,7 +113,7 @@ class Request extends Claim {
     this.#hasReachedServer = true;
     this.#outage = undefined;
     this.#hasWarned = false;
-    if (answer.state === 'waiting') return Math.max(Math.min(this.#waitEnd.remainingMs, MAX_WAIT_MS), MIN_PAUSE_MS);
+    if (answer.state === 'waiting') return Math.max(Math.min(this.#leftMs(), MAX_WAIT_MS), MIN_PAUSE_MS);
     if (answer.state !== 'held') throw new RefusedError(`unexpected response: ${quote(answer)}`);
     // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
     if (this.isOvertaken || lease.validity.end.remainingMs <= lease.ttlMs / 3) return 0;
@@ -119,15 +123,25 @@ class Request extends Claim {
     return { lease, answer };
   }
 
+  /** The name from which the server learns which callbacks wait for this request. */
+  get owner() {
+    const { owner } = this.terms;
+    return this.#suspicion ? owner.slice(owner.lastIndexOf(':') + 1) : owner;
+  }
+
+  #leftMs() {
+    return Math.min(this.#waitEnd.remainingMs, this.#suspicion?.end.remainingMs ?? Infinity);
+  }
+
   /** @param {Lease} lease */
   #parameters({ maxWaitMs }) {
-    const { resource, options, waitMs, owner } = this.terms;
-    const leftMs = waitMs === Infinity ? maxWaitMs : Math.min(waitMs, Math.max(this.#waitEnd.remainingMs, 1));
+    const { resource, options, waitMs } = this.terms;
+    const leftMs = Math.min(waitMs, Math.max(this.#leftMs(), 1));
     return {
       ...resource,
       ...options,
-      wait: duration(leftMs) ?? 'forever',
-      owner: maxWaitMs ? undefined : owner,
+      wait: duration(leftMs === Infinity ? maxWaitMs : leftMs) ?? 'forever',
+      owner: maxWaitMs ? undefined : this.owner,
       poll: '0ms',
     };
   }
@@ -147,6 +161,12 @@ class Request extends Claim {
       this.#lease?.remove(this.number);
       this.#lease = undefined;
       if (isGone) return this.#endure(error, since);
+      if (error instanceof DeadlockError) return this.#suspect(error);
+      if (error.reason === 'timed-out' && this.#suspicion) {
+        if (this.#waitEnd.remainingMs <= this.#suspicion.end.remainingMs) throw this.#suspicion.error;
+        this.#suspicion = undefined;
+        return 0;
+      }
       if (error.reason === 'timed-out' && this.terms.waitMs === Infinity) return 0;
       if (error.reason === 'busy' && this.#followsOrphans && !this.#releasesOrphans) {
         // The holder may be a lock that this process has already released.
@@ -155,6 +175,21 @@ class Request extends Claim {
       }
     }
     throw error;
+  }
+
+  /**
+   * A callback that awaits this request in a Promise.race may stop waiting, which its stack does not show. So the
+   * request first waits for a while as if nobody awaited it, and fails only if the deadlock is then found again.
+   *
+   * @param {DeadlockError} error
+   */
+  #suspect(error) {
+    const { deadlockAfterMs } = this.terms;
+    error.message += `; if a callback stops waiting by itself, as in a Promise.race, raise deadlockAfterMs (${deadlockAfterMs})`;
+    if (this.#hasEnduredDeadlock || deadlockAfterMs === 0) throw error;
+    this.#hasEnduredDeadlock = true;
+    this.#suspicion = { error, end: new Deadline(deadlockAfterMs) };
+    return 0;
   }
 
   /**
@@ -178,7 +213,7 @@ class Request extends Claim {
    * @param {number} since
    */
   #endure(failure, since) {
-    this.#outage ??= new Deadline(this.service.timeoutMs - (performance.now() - since));
+    this.#outage ??= new Deadline(this.service.timeoutMs - (clocks.monotonic() - since));
     if (this.#outage.passed) {
       if (this.#waitEnd.passed || (!this.#hasReachedServer && this.#searchEnd.passed))
         throw new UnavailableError(failure.message, failure);

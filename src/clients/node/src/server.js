@@ -1,9 +1,10 @@
 'use strict';
 
-const http = require('node:http');
-const https = require('node:https');
+const http = require('./builtins.js').http;
+const https = require('./builtins.js').https;
 const { startTimeout } = require('./time.js');
 
+/** @import { IncomingMessage, OutgoingHttpHeaders } from 'node:http' */
 /** @import { Problem } from './errors.js' */
 
 /**
@@ -60,7 +61,7 @@ class Server {
   /**
    * Sends one request. A failure is a result, so that no error of Node, which may refer to the headers, escapes.
    *
-   * @param {{ method: string, path: string, headers: http.OutgoingHttpHeaders, body: string | undefined, timeoutMs: number,
+   * @param {{ method: string, path: string, headers: OutgoingHttpHeaders, body: string | undefined, timeoutMs: number,
    *   signal: AbortSignal | undefined, background: boolean }} exchange
    * @returns {Promise<{ status: number, answer?: Answer & Problem, failure?: string, untrusted?: boolean }>}
    */
@@ -75,7 +76,7 @@ class Server {
     if (background) request.once('socket', (socket) => socket.unref());
     const cancelTimeout = startTimeout(timeoutMs, () => request.destroy(new Error('timed out')));
     try {
-      /** @type {http.IncomingMessage} */
+      /** @type {IncomingMessage} */
       const response = await new Promise((resolve, reject) => {
         request.on('response', resolve).on('error', reject).end(body);
       });

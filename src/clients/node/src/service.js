@@ -33,6 +33,10 @@ class Service {
     this.#attaches = crashDetection;
   }
 
+  get lease() {
+    return this.#lease;
+  }
+
   /**
    * Gives the claim a number in a lease that is being renewed.
    *

@@ -1,6 +1,12 @@
 'use strict';
 
-const { clearTimeout, setTimeout } = require('node:timers');
+const { clearTimeout, setTimeout } = require('./builtins.js').timers;
+const { performance } = require('./builtins.js').perfHooks;
+const { runInNewContext } = require('./builtins.js').vm;
+
+// Fake timers replace the globals Date and performance, perhaps before this file loads, but the server's time goes on.
+/** @type {{ monotonic: () => number, wall: () => number }} */
+const clocks = { monotonic: performance.now.bind(performance), wall: runInNewContext('Date.now') };
 
 // The client gives up its lock this part of the TTL before the server does.
 const SAFETY_MARGIN = 1 / 5;
@@ -19,12 +25,12 @@ class Deadline {
 
   /** @param {number} ms the time from now */
   constructor(ms) {
-    this.#monotonic = performance.now() + ms;
-    this.#wall = Date.now() + ms;
+    this.#monotonic = clocks.monotonic() + ms;
+    this.#wall = clocks.wall() + ms;
   }
 
   get remainingMs() {
-    return Math.min(this.#monotonic - performance.now(), this.#wall - Date.now());
+    return Math.min(this.#monotonic - clocks.monotonic(), this.#wall - clocks.wall());
   }
 
   get passed() {
@@ -75,11 +81,11 @@ function duration(ms) {
  * @param {() => void} onTimeout
  */
 function startTimeout(ms, onTimeout) {
-  let started = performance.now();
+  let started = clocks.monotonic();
   let restarts = 0;
   const timer = setTimeout(() => {
-    if (performance.now() - started < ms + BLOCKED_MS || ++restarts > MAX_RESTARTS) return onTimeout();
-    started = performance.now();
+    if (clocks.monotonic() - started < ms + BLOCKED_MS || ++restarts > MAX_RESTARTS) return onTimeout();
+    started = clocks.monotonic();
     timer.refresh();
   }, ms).unref();
   return () => clearTimeout(timer);
@@ -89,5 +95,6 @@ exports.BLOCKED_MS = BLOCKED_MS;
 exports.Deadline = Deadline;
 exports.SAFETY_MARGIN = SAFETY_MARGIN;
 exports.backoffMs = backoffMs;
+exports.clocks = clocks;
 exports.duration = duration;
 exports.startTimeout = startTimeout;

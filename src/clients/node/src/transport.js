@@ -2,6 +2,7 @@
 
 const { RefusedError, UnavailableError, errorOf } = require('./errors.js');
 const { MISDIRECTED_REQUEST, Server } = require('./server.js');
+const { clocks } = require('./time.js');
 
 /**
  * @import { ClientOptions } from './api.js'
@@ -75,7 +76,7 @@ class Transport {
    */
   async send(method, path, secret, parameters, options = {}) {
     if (options.background) return this.#send(method, path, secret, parameters, options);
-    const { since = performance.now() } = options;
+    const { since = clocks.monotonic() } = options;
     if (this.#active++ >= MAX_CONNECTIONS) await new Promise((resolve) => this.#queue.push(() => resolve(undefined)));
     try {
       options.signal?.throwIfAborted();
@@ -122,7 +123,7 @@ class Transport {
     }
     const message = failures.join('; ');
     if (permanent === failures.length) throw new RefusedError(message, problem);
-    this.#outage = { time: performance.now(), message, problem };
+    this.#outage = { time: clocks.monotonic(), message, problem };
     throw new UnavailableError(message, problem);
   }
 
@@ -138,7 +139,10 @@ class Transport {
 
   async token() {
     const token = (typeof this.#token === 'function' ? await this.#token() : this.#token)?.trim();
-    if (token && !/^[!-~]+$/.test(token)) throw new TypeError('the token must consist of visible ASCII characters');
+    if (token && !/^[!-~]+$/.test(token))
+      throw new TypeError(
+        'the token must consist of visible ASCII characters; if its file is UTF-16, save it as UTF-8',
+      );
     return token;
   }
 

@@ -2,8 +2,8 @@
 import { createInterface } from 'node:readline';
 import { inspect } from 'node:util';
 import { Client, FlomdError, LockBusyError } from '../../node/src/index.js';
+import { clocks } from '../../node/src/time.js';
 
-const wallClock = Date.now;
 const input = createInterface({ input: process.stdin });
 const lines = input[Symbol.asyncIterator]();
 const nextCommand = async () => JSON.parse((await lines.next()).value);
@@ -15,7 +15,7 @@ const client = new Client(url, options);
  * @param {object} [members]
  */
 function emit(event, members) {
-  console.log(JSON.stringify({ event, time: wallClock() / 1000, ...members }));
+  console.log(JSON.stringify({ event, time: Date.now() / 1000, ...members }));
 }
 
 /**
@@ -41,15 +41,15 @@ async function work(lock) {
       continue;
     }
     const { offsetMs } = next;
-    Date.now = () => wallClock() + offsetMs;
+    clocks.wall = () => Date.now() + offsetMs;
     if (!signal.aborted) emit('clock-set', { held: true });
   }
 }
 
 // Each SIGHUP advances the clock by three minutes.
 process.on('SIGHUP', () => {
-  const before = Date.now;
-  Date.now = () => before() + 180_000;
+  const before = clocks.wall;
+  clocks.wall = () => before() + 180_000;
 });
 
 let request = await nextCommand();

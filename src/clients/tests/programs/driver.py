@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import flomd
+from flomd import _support
 
 Json = dict[str, Any]
 
@@ -27,7 +28,7 @@ cancelled = threading.Event()
 
 def emit(event: str, **members: object) -> None:
     with output:
-        print(json.dumps({"event": event, "time": wall_clock(), **members}), flush=True)
+        print(json.dumps({"event": event, "time": time.time(), **members}), flush=True)
 
 
 def pythonic(options: Json) -> Json:
@@ -72,7 +73,7 @@ def work(held: flomd.HeldLock) -> None:
 
 
 def set_clock(offset: float) -> None:
-    time.time = lambda: wall_clock() + offset
+    _support.wall_clock = lambda: time.time() + offset
 
 
 @contextlib.contextmanager
@@ -117,11 +118,10 @@ async def run_async_block(lock: flomd.Lock) -> None:
             work(held)
 
 
-wall_clock = time.time
 # A shell starts background jobs with SIGINT ignored.
 signal.signal(signal.SIGINT, signal.default_int_handler)
 # Each SIGHUP advances the clock by three minutes.
-signal.signal(signal.SIGHUP, lambda *_: set_clock(time.time() - wall_clock() + 180))
+signal.signal(signal.SIGHUP, lambda *_: set_clock(_support.wall_clock() - time.time() + 180))
 logging.basicConfig(level=logging.DEBUG)
 client = flomd.Client(**pythonic(json.loads(sys.argv[2])))
 while (request := json.loads(input()))["command"] == "lock":

@@ -63,9 +63,21 @@ const jobs = {
 
   async deadlocks() {
     await assert.rejects(
-      client.withLock(name, async () => client.withLock(name, () => {})),
+      client.withLock(name, async () => client.withLock(name, { deadlockAfterMs: 0 }, () => {})),
       DeadlockError,
     );
+    await assert.rejects(
+      client.withLock(name, () => client.acquire(name, { waitMs: 2000 })),
+      /deadlockAfterMs/,
+    );
+    for (const options of [{}, { deadlockAfterMs: Infinity }]) {
+      const { next } = await client.withLock(name, async () => {
+        const followUp = client.withLock(name, options, () => 'done');
+        await Promise.race([followUp, sleep(2000)]);
+        return { next: followUp };
+      });
+      assert.equal(await next, 'done');
+    }
     let entered = 0;
     const results = await Promise.allSettled(
       ['ab', 'ba'].map(([first, second]) =>

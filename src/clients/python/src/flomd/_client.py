@@ -7,9 +7,9 @@ import os
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
-from ._http import Transport, servers_of
 from ._lock import Lock, LockOptions
 from ._service import Service
+from ._settings import Services, Settings
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -18,12 +18,10 @@ DEFAULT_URL = "http://127.0.0.1:8080"
 DEFAULT_TIMEOUT = 10.0
 # How long a new request that may wait searches for a server. This outlasts the grace time of a restart.
 DEFAULT_SEARCH_TIME = 360.0
-# The longest time that one server may take to answer, before the next one is tried.
-MAX_RESPONSE_TIME = 5.0
 
 
 class Client:
-    """A client of a flomd server or cluster. It is thread-safe, survives fork, and needs no closing.
+    """A client of a flomd server or cluster. It is thread-safe, survives fork and pickling, and needs no closing.
 
     Args:
         url: One URL, or several as a list or separated by commas. Defaults to ``$FLOM_URL``, then to this host.
@@ -55,19 +53,11 @@ class Client:
             raise ValueError(f"ttl and timeout must be positive numbers of seconds, not {ttl!r} and {timeout!r}")
         if url is None:
             url = os.environ.get("FLOM_URL") or DEFAULT_URL
-        servers = servers_of(url.split(",") if isinstance(url, str) else url, ca_file or os.environ.get("FLOM_CA_FILE"))
-        bearer = os.environ.get("FLOM_TOKEN") if token is None else token
-        services: dict[int, Service] = {}
-
-        def service() -> Service:
-            """Return the state of this process. A forked child must not use the lease or the sockets of its parent."""
-            pid = os.getpid()
-            if pid not in services:
-                transport = Transport(servers, bearer, min(ttl / 6, timeout, MAX_RESPONSE_TIME))
-                services.setdefault(pid, Service(transport, ttl, timeout, search_time, name, crash_detection))
-            return services[pid]
-
-        self._service = service
+        urls = url.split(",") if isinstance(url, str) else list(url)
+        ca_file = ca_file or os.environ.get("FLOM_CA_FILE")
+        token = os.environ.get("FLOM_TOKEN") if token is None else token
+        settings = Settings(urls, ca_file, token, ttl, timeout, search_time, name, crash_detection)
+        self._service: Callable[[], Service] = Services(settings)
 
     def lock(self, name: str, *more: str, shared: bool = False, **options: Unpack[LockOptions]) -> Lock:
         """Return the lock with this name, which may be any text. Several names are acquired together or not at all.

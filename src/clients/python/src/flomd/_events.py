@@ -69,7 +69,7 @@ class EventStream:
             self._is_busy = False
             # A failed request alone is no reason to leave, because the server may be about to send its promise.
             is_stale = self._transport.recovered > failovers or silence.passed()
-            if _is_readable(stream, 0 if is_stale else CHECK_INTERVAL):
+            if _is_readable(stream, 0 if is_stale else CHECK_INTERVAL) and self._is_wanted():
                 self._is_busy = True
                 with contextlib.suppress(socket.timeout):
                     return stream.recv(size)
@@ -108,14 +108,15 @@ def _closed_only_by_reset(stream: socket.socket) -> Iterator[None]:
     if os.name != "posix":
         yield
         return
-    descriptor = os.dup(stream.fileno())
+    descriptor, pid = os.dup(stream.fileno()), os.getpid()
     try:
         yield
     except GeneratorExit:
         # The interpreter is discarding this thread, in a forked child or at exit. Leave the connection as it is.
         raise
     except BaseException:
-        _reset(stream, descriptor)
+        if os.getpid() == pid:
+            _reset(stream, descriptor)
         raise
     _reset(stream, descriptor)
 

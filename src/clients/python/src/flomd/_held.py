@@ -10,8 +10,8 @@ from collections.abc import Callable
 
 from ._errors import LockLostError, UnavailableError
 from ._http import Json
-from ._request import Request, in_lane
-from ._support import Deadline, duration, log, pauses
+from ._request import Request
+from ._support import Deadline, duration, log, monotonic, pauses
 
 
 class HeldLock:
@@ -43,10 +43,16 @@ class HeldLock:
         return f"<HeldLock {self._request.label} token={self.token} held={self.is_held()}>"
 
     def is_held(self) -> bool:
-        """Return whether this process still holds the lock. Reads the clocks, and sends no request."""
-        if os.getpid() != self._pid or self._released.locked():
+        """Return whether this process still holds the lock. Reads the clocks, and sends no request.
+
+        If long calls have kept the interpreter lock from the renewer, this waits up to half a second for a renewal.
+        """
+        if os.getpid() != self._pid or self._released.locked() or self._request.statement() is None:
             return False
         self._lease.check(self._request)
+        keeper = self._lease.keeper
+        if keeper and not self._request.loss and keeper.make_way():
+            self._lease.check(self._request)
         return self._request.loss is None
 
     def check(self) -> None:
@@ -61,12 +67,12 @@ class HeldLock:
             LockLostError: The lock is lost.
             UnavailableError: No server confirmed the time, so the lock keeps its old one.
         """
-        self._extend(hold, time.monotonic())
+        self._extend(hold, monotonic())
 
     async def extend_async(self, hold: float) -> None:
         """Like extend(), but without blocking the event loop."""
         self.check()
-        await in_lane(self._request.later_lane(), lambda since: self._extend(hold, since))
+        await self._request.call_later(lambda since: self._extend(hold, since))
 
     def release(self) -> None:
         """Release the lock. Does nothing in a forked child, or when it is called again.
@@ -74,13 +80,19 @@ class HeldLock:
         Raises:
             LockLostError: The lock was lost before this call.
         """
-        if self._end():
-            self._release(time.monotonic())
+        try:
+            if self._end():
+                self._release(monotonic())
+        except LockLostError:
+            raise
+        except BaseException:
+            self._abandon()
+            raise
 
     async def release_async(self) -> None:
         """Like release(), but without blocking the event loop."""
         if self._end():
-            await in_lane(self._request.later_lane(), self._release)
+            await self._request.call_later(self._release)
 
     def _extend(self, hold: float, since: float) -> None:
         request = self._request
@@ -90,7 +102,7 @@ class HeldLock:
             raise ValueError(f"hold must be a positive number of seconds, not {hold!r}")
         self.check()
         deadline = request.hold_deadline(hold)
-        timeout = Deadline(request.service.timeout - (time.monotonic() - since))
+        timeout = Deadline(request.service.timeout - (monotonic() - since))
         search = Deadline(request.service.search_time)
 
         def may_retry() -> bool:
@@ -104,6 +116,11 @@ class HeldLock:
         self.check()
         if deadline.remaining() > request.hold.remaining():
             request.hold = deadline
+
+    def _abandon(self) -> None:
+        if os.getpid() == self._pid:
+            self._released.acquire(blocking=False)
+            self._request.abandon()
 
     def _end(self) -> bool:
         """Stop holding the lock. Return whether the caller must send the release."""
@@ -128,12 +145,12 @@ class HeldLock:
             return not request.loss and not self._lease.validity.is_promised()
 
         try:
-            answer = self._send("DELETE", None, since, lambda: is_urgent() and time.monotonic() < give_up)
+            answer = self._send("DELETE", None, since, lambda: is_urgent() and monotonic() < give_up)
         except LockLostError as error:
             raise request.loss or request.lost_error("lease-over", str(error), error.detail) from None
         except BaseException as error:
             request.abandon()
-            if not isinstance(error, Exception):
+            if not (isinstance(error, Exception) and self._lease.transport.has_caused(error)):
                 raise
             if is_urgent():
                 log.warning("the lock %s could not be released, and stays taken for now: %s", request.label, error)
@@ -156,4 +173,4 @@ class HeldLock:
                 if not may_retry():
                     raise
             time.sleep(next(backoff))
-            since = time.monotonic()
+            since = monotonic()

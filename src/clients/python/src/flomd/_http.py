@@ -5,31 +5,37 @@ from __future__ import annotations
 import json
 import math
 import os
-import queue
+import random
 import re
 import socket
 import ssl
-import time
+import threading
 import weakref
 from collections.abc import Callable, Sequence
 from typing import Any
 from urllib.parse import quote, urlsplit
 
 from ._connection import Connection
-from ._errors import RefusedError, UnavailableError, error_of
-from ._support import Deadline, log
+from ._credentials import clean_token, trusting
+from ._errors import FlomdError, RefusedError, UnavailableError, error_of
+from ._support import Deadline, log, monotonic
 
 Json = dict[str, Any]
 
 # The renewer and the event stream have one further connection each.
 MAX_CONNECTIONS = 8
+# A server is distant if none of its recent answers was quick. Only then do more connections raise the throughput.
+MAX_DISTANT_CONNECTIONS = 64
+QUICK_ANSWER_TIME = 0.005
+RECENT_ANSWERS = 8
+RECENT_TIME = 5.0
 # The share of the timeout that a server has for its answer, however close the deadline is.
 MIN_TIMEOUT_SHARE = 0.2
 MISDIRECTED_REQUEST = 421
 SERVICE_UNAVAILABLE = 503
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
 UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
-_TOKEN = re.compile("[!-~]+")
+_SOCKET_TIMEOUT = re.compile(r"timed out|.*The \w+ operation timed out")
 
 
 class Server:
@@ -64,7 +70,7 @@ class Server:
 def servers_of(urls: Sequence[str], ca_file: str | os.PathLike[str] | None) -> list[Server]:
     if not urls:
         raise ValueError("at least one URL is required")
-    tls = ssl.create_default_context(cafile=ca_file) if ca_file else None
+    tls = trusting(ca_file) if ca_file else None
     return [Server(url, tls) for url in urls]
 
 
@@ -87,9 +93,10 @@ class Transport:
         self._token = token
         self._outage: tuple[float, str, Json] = (-math.inf, "", {})
         self._idle: dict[Server, list[Connection]] = {server: [] for server in servers}
-        self._permits: queue.SimpleQueue[None] = queue.SimpleQueue()
-        for _ in range(MAX_CONNECTIONS):
-            self._permits.put(None)
+        self._permits = [threading.Lock() for _ in range(MAX_DISTANT_CONNECTIONS)]
+        self._last_quick_answer = -math.inf
+        self._slow_answers = 0
+        self._pid = os.getpid()
         weakref.finalize(self, _close_all, *self._idle.values())
 
     def send(
@@ -112,25 +119,46 @@ class Transport:
         """
         if since is None:
             return self._send(method, path, self.headers(secret, promise), parameters, deadline)
-        self._permits.get()
-        try:
+        # Unlike try and finally, a with statement leaves no gap for an exception from a signal handler.
+        with self._permit():
             when, message, problem = self._outage
             if when > since:
                 raise UnavailableError(message, problem)
             return self._send(method, path, self.headers(secret, promise), parameters, deadline)
-        finally:
-            self._permits.put(None)
+
+    def is_distant(self) -> bool:
+        return self._slow_answers >= RECENT_ANSWERS and monotonic() - self._last_quick_answer > RECENT_TIME
+
+    def is_inherited(self) -> bool:
+        """Return whether this is a forked child. Under gevent, the threads of its parent live on in it."""
+        return os.getpid() != self._pid
+
+    def has_caused(self, error: Exception) -> bool:
+        """Tell the failure of a request or of its token from the exception of a signal handler, which comes once."""
+        if isinstance(error, FlomdError):
+            return True
+        try:
+            self.headers("", None)
+        except Exception:
+            return True
+        return False
 
     def headers(self, secret: str, promise: int | None) -> str:
         headers = f"Flom-Lease: {secret}\r\n" if secret else ""
         if promise is not None:
             headers += f"Flom-Promise: {promise}\r\n"
         token = self._token() if callable(self._token) else self._token
-        if not token:
-            return headers
-        if not _TOKEN.fullmatch(token.strip()):
-            raise ValueError("the token must consist of visible ASCII characters")
-        return f"{headers}Authorization: Bearer {token.strip()}\r\n"
+        return f"{headers}Authorization: Bearer {clean_token(token)}\r\n" if token else headers
+
+    def _max_connections(self) -> int:
+        return MAX_DISTANT_CONNECTIONS if self.is_distant() else MAX_CONNECTIONS
+
+    def _permit(self) -> threading.Lock:
+        permits = self._permits[: self._max_connections()]
+        for permit in permits:
+            if not permit.locked():
+                return permit
+        return random.choice(permits)
 
     def _send(self, method: str, path: str, headers: str, parameters: Json | None, deadline: Deadline | None) -> Json:
         failures: list[str] = []
@@ -142,6 +170,8 @@ class Transport:
             try:
                 status, content = self._exchange(server, request, self._timeout_before(deadline))
             except OSError as error:
+                if _is_time_limit(error):
+                    raise
                 status, failure = 0, str(error) or repr(error)
                 permanent += isinstance(error, ssl.SSLCertVerificationError)
             else:
@@ -170,7 +200,7 @@ class Transport:
         message = "; ".join(failures)
         if permanent == len(failures):
             raise RefusedError(message, problem)
-        self._outage = (time.monotonic(), message, problem)
+        self._outage = (monotonic(), message, problem)
         raise UnavailableError(message, problem)
 
     def _timeout_before(self, deadline: Deadline | None) -> float:
@@ -180,8 +210,11 @@ class Transport:
         return min(self.timeout, max(deadline.remaining() / 2, self.timeout * MIN_TIMEOUT_SHARE))
 
     def _exchange(self, server: Server, message: bytes, timeout: float) -> tuple[int, bytes]:
+        if self.is_inherited():
+            raise RefusedError("the request belongs to the parent of this forked process")
         idle = _take(self._idle[server])
         connection = idle or Connection(server.connect(timeout))
+        began = monotonic()
         try:
             if connection.socket.gettimeout() != timeout:
                 connection.socket.settimeout(timeout)
@@ -193,7 +226,10 @@ class Transport:
                 self._distrust(server)
                 return self._exchange(server, message, timeout)
             raise
-        if connection.reusable:
+        self._slow_answers += 1
+        if monotonic() - began < QUICK_ANSWER_TIME:
+            self._last_quick_answer, self._slow_answers = began, 0
+        if connection.reusable and len(self._idle[server]) <= self._max_connections():
             self._idle[server].append(connection)
         else:
             connection.socket.close()
@@ -203,6 +239,11 @@ class Transport:
         """Close the idle connections, because whatever has broken one has probably broken all."""
         self.failures += 1
         _close_all(self._idle[server])
+
+
+def _is_time_limit(error: OSError) -> bool:
+    """Recognize the TimeoutError of a signal handler. From Python 3.10 on, sockets raise that class too."""
+    return isinstance(error, TimeoutError) and error.errno is None and not _SOCKET_TIMEOUT.fullmatch(str(error))
 
 
 def _take(connections: list[Connection]) -> Connection | None:

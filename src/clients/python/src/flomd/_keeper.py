@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import threading
+import time
 from collections.abc import Callable
 
 from ._events import EventStream
 from ._http import Json
 from ._lease import Claim, Lease
-from ._support import Deadline, log, pauses
+from ._support import Deadline, Signal, log, pauses
 from ._validity import Resumption
 
 # Timers stand still while the host sleeps, so the clocks are checked at least this often.
@@ -21,6 +22,9 @@ MAX_POLLING_WAITERS = 4
 # How long the first request waits for the event stream, so that even an immediate crash is detected.
 STREAM_START_TIME = 0.5
 IDLE_TIME = 10.0
+# A watcher that is this late shows that a call has kept the interpreter lock. A holder then waits as long, at most.
+STARVED_TIME = 0.5
+YIELD_TIME = 0.005
 
 
 class Keeper:
@@ -33,12 +37,13 @@ class Keeper:
     def __init__(self, lease: Lease, attaches: bool) -> None:
         self._lease = lease
         self._attaches = attaches
-        self.stream = EventStream(lease.transport, lambda: not self._stopped.is_set())
+        self.stream = EventStream(lease.transport, self._is_running)
         self._resumption: Resumption | None = None
         self._has_stream = False
-        self._stream_tried = threading.Event()
-        self._renew_now = threading.Event()
-        self._stopped = threading.Event()
+        self._stream_tried = Signal()
+        self._renew_now = Signal()
+        self._is_stopped = self._was_starved = False
+        self._starved = Deadline(MAX_CHECK_INTERVAL)
         self._renewal = Deadline(lease.ttl / 3)
         self._poll = Deadline(0)
         self._reconnects = pauses(IDLE_TIME)
@@ -47,32 +52,48 @@ class Keeper:
         self._idle_end = Deadline(0 if lease.last_number == 1 else IDLE_TIME)
 
     def start(self) -> None:
-        self._lease.keeper = self
         try:
+            self._lease.keeper = self
             for step in (self._watch, self._renew_if_due, self._listen):
                 threading.Thread(target=self._repeat, args=(step,), name="flomd-lease", daemon=True).start()
         except BaseException:
             self._stop()
             raise
-        self._stream_tried.wait(STREAM_START_TIME)
+        self._stream_tried.take(STREAM_START_TIME)
+
+    def make_way(self) -> bool:
+        """Let a starved renewer work, which needs the interpreter lock many times. Return whether that took time."""
+        validity = self._lease.validity
+        if not (self._was_starved or self._starved.passed()) or validity.is_fresh():
+            return False
+        self._renew_now.set()
+        end = Deadline(STARVED_TIME)
+        while not (validity.is_fresh() or end.passed() or validity.end.passed()):
+            time.sleep(YIELD_TIME)
+        self._was_starved = False
+        return True
+
+    def _is_running(self) -> bool:
+        return not self._is_stopped and not self._lease.transport.is_inherited()
 
     def _stop(self) -> None:
         self._lease.keeper = None
-        self._stopped.set()
+        self._is_stopped = True
         self._renew_now.set()
 
     def _repeat(self, step: Callable[[], None]) -> None:
-        while not self._stopped.is_set():
+        while self._is_running():
             try:
                 step()
             except BaseException:
                 log.exception("a thread of the lease has failed, and continues")
-                self._stopped.wait(RETRY_INTERVAL)
+                time.sleep(RETRY_INTERVAL)
 
     def _watch(self) -> None:
         """Report losses. This thread does no I/O, so that no request can delay the report."""
         lease = self._lease
-        lease.changed.clear()
+        self._was_starved |= self._starved.passed()
+        lease.abandon_interrupted()
         pause = MAX_CHECK_INTERVAL if self._has_stream and lease.last_number > 1 else RETRY_INTERVAL
         for claim in list(lease.held.values()):
             lease.check(claim)
@@ -81,11 +102,11 @@ class Keeper:
             _report(lease.unreported.pop(0))
         for claim in list(lease.stopping.values()):
             if claim.hold.passed():
-                lease.orphans.add(claim.number)
-                lease.remove(claim.number)
+                lease.abandon(claim.number)
         self._poll_without_stream()
         self._stop_if_idle()
-        lease.changed.wait(max(pause, 0))
+        self._starved = Deadline(max(pause, 0) + STARVED_TIME)
+        lease.changed.take(pause)
 
     def _poll_without_stream(self) -> None:
         if self._has_stream or self._lease.awaits_restart() or not self._poll.passed():
@@ -111,10 +132,9 @@ class Keeper:
 
     def _renew_if_due(self) -> None:
         lease = self._lease
-        if self._renew_now.wait(max(min(self._renewal.remaining(), MAX_CHECK_INTERVAL), 0)):
-            self._renew_now.clear()
+        if self._renew_now.take(min(self._renewal.remaining(), MAX_CHECK_INTERVAL)):
             self._renewal = Deadline(0)
-        if self._stopped.is_set() or (lease.last_failure and not self._renewal.passed()):
+        if not self._is_running() or (lease.last_failure and not self._renewal.passed()):
             return
         try:
             if self._renewal.passed():
@@ -175,7 +195,8 @@ class Keeper:
         self._stream_tried.set()
         is_urgent = lease.last_failure or lease.validity.is_promised()
         pause = Deadline(min(next(self._reconnects), RESTART_RETRY_INTERVAL if is_urgent else IDLE_TIME))
-        while not pause.passed() and not self._stopped.wait(min(pause.remaining(), RETRY_INTERVAL)):
+        while not pause.passed() and self._is_running():
+            time.sleep(max(min(pause.remaining(), RETRY_INTERVAL), 0))
             if lease.transport.recovered != recovered:
                 self._reconnects = pauses(IDLE_TIME)
                 return

@@ -11,7 +11,8 @@ from typing import TYPE_CHECKING
 
 from ._errors import LockLostError
 from ._http import Json, Transport
-from ._support import Deadline, duration
+from ._statements import Statement, unknown_statement
+from ._support import Deadline, Signal, duration
 from ._validity import Validity
 
 if TYPE_CHECKING:
@@ -36,6 +37,7 @@ class Claim:
         self.number = 0
         self.wake: Callable[[], object] = _nothing
         self.interrupt: Callable[[], object] = _nothing
+        self.statement: Statement = unknown_statement
         self.hold = NEVER
         self.loss: LockLostError | None = None
         self.lost = threading.Event()
@@ -51,6 +53,7 @@ class Lease:
         stopping: Lost locks that their holders have not released yet.
         releasing: Numbers of the locks whose release is under way.
         orphans: Numbers of finished requests whose release no server has confirmed.
+        abandoned: Counts the requests that have become orphans.
         unreported: Lost locks whose callbacks have not been called yet.
         keeper: The object that renews the lease; None while the lease is idle.
         changed: Wakes the thread that watches the clocks.
@@ -69,8 +72,8 @@ class Lease:
         self.orphans: set[int] = set()
         self.unreported: list[Claim] = []
         self.keeper: Keeper | None = None
-        self.changed = threading.Event()
-        self.last_number = self.attachments = self.notices = 0
+        self.changed = Signal()
+        self.last_number = self.attachments = self.notices = self.abandoned = 0
         self.last_failure: BaseException | None = None
         self.max_wait: float | None = None
         self.is_over = False
@@ -139,6 +142,19 @@ class Lease:
             for claims in (self.waiting, self.held, self.stopping):
                 claims.pop(number, None)
 
+    def abandon(self, number: int) -> None:
+        """Leave the release to the renewer."""
+        self.orphans.add(number)
+        self.abandoned += 1
+        self.remove(number)
+        self.releasing.discard(number)
+
+    def abandon_interrupted(self) -> None:
+        """Give up the locks whose with statements have ended without a release."""
+        for claim in list(self.held.values()):
+            if claim.statement() is None and claim.number in self.held:
+                self.abandon(claim.number)
+
     def check(self, claim: Claim) -> None:
         """Read the clocks, and record the loss if the lock may have expired."""
         if claim.hold is not NEVER and claim.hold.passed():
@@ -160,13 +176,14 @@ class Lease:
             if number in self.waiting:
                 self.notices += 1
                 self.wake(number)
-            claim = self.held.pop(number, None)
+            claim = self.held.get(number)
             if claim is None:
                 return
             claim.loss = claim.lost_error(reason, explanation, detail)
             claim.hold = Deadline(self.ttl)
             self.stopping[number] = claim
             self.unreported.append(claim)
+            self.held.pop(number, None)
         claim.lost.set()
         _call(claim.interrupt)
         self.changed.set()

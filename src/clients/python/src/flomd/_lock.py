@@ -8,8 +8,8 @@ import functools
 import inspect
 import math
 import sys
-import time
 from collections.abc import Callable, Sequence
+from types import FrameType
 from typing import Any, TypedDict, TypeVar, cast
 
 from ._blocks import Block, Blocks, new_owner
@@ -18,7 +18,8 @@ from ._held import HeldLock
 from ._http import Json
 from ._request import Request, Terms
 from ._service import Service
-from ._support import duration
+from ._statements import beginning_statement, tracks_statements, unknown_statement
+from ._support import duration, monotonic
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -78,49 +79,87 @@ class Lock:
             UnavailableError: No server answered in time.
             RefusedError: The server rejected the request.
         """
-        return HeldLock(self._request(new_owner()).run())
+        request = self._request(new_owner())
+        try:
+            return HeldLock(request.run())
+        except BaseException:
+            request.withdraw(monotonic())
+            raise
 
     async def acquire_async(self) -> HeldLock:
         """Like acquire(), but without blocking the event loop. Cancelling the task withdraws the request."""
-        return HeldLock(await self._request(new_owner()).run_async())
+        request = self._request(new_owner())
+        try:
+            return HeldLock(await request.run_async())
+        except Exception:
+            request.abandon()
+            raise
 
     def holder(self) -> Holder | None:
         """Return a client whose lock would block this one now, or None. Needs flomd 1.1.0."""
-        return holder_in(self._service().transport.send("POST", "/holder", "", self._terms.resource, time.monotonic()))
+        return holder_in(self._service().transport.send("POST", "/holder", "", self._terms.resource, monotonic()))
 
     def __enter__(self) -> HeldLock:
-        block = Block(self._blocks, sys._getframe(1), None)
-        held = HeldLock(self._request(block.owner).run())
+        block = Block(self._blocks, sys._getframe(1), None, beginning_statement(self))
+        request = self._request(block.owner)
+        request.statement = block.statement
         try:
-            self._blocks.enter(block, held)
+            self._blocks.enter(block, HeldLock(request.run()))
+            return block.held
         except BaseException:
-            held.release()
+            self._blocks.close(block)
+            request.withdraw(monotonic())
             raise
-        return held
 
+    @tracks_statements
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        block = None
         try:
-            self._blocks.leave(sys._getframe(1), None).held.release()
+            block = self._blocks.find(sys._getframe(1), None)
+            self._blocks.close(block)
+            block.held.release()
         except LockLostError:
             if not isinstance(error, KeyboardInterrupt):
                 raise
+        except BaseException:
+            self._abandon(block, sys._getframe(1), None)
+            raise
 
     async def __aenter__(self) -> HeldLock:
         loop = asyncio.get_running_loop()
-        block = Block(self._blocks, sys._getframe(1), asyncio.current_task())
+        block = Block(self._blocks, sys._getframe(1), asyncio.current_task(), unknown_statement)
         request = self._request(block.owner)
         request.interrupt = lambda: loop.call_soon_threadsafe(block.cancel)
-        held = HeldLock(await request.run_async())
         try:
-            self._blocks.enter(block, held)
-        except BaseException:
-            await held.release_async()
+            self._blocks.enter(block, HeldLock(await request.run_async()))
+            return block.held
+        except Exception:
+            self._blocks.close(block)
+            if request.lease:
+                await request.call_later(request.withdraw)
             raise
-        return held
 
     async def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        block = None
+        try:
+            block = self._blocks.find(sys._getframe(1), asyncio.current_task())
+            await self._end_async(block, error)
+        except LockLostError:
+            raise
+        except Exception:
+            self._abandon(block, sys._getframe(1), asyncio.current_task())
+            raise
+
+    def _abandon(self, block: Block | None, caller: FrameType, task: asyncio.Task[Any] | None) -> None:
+        """End a block whose exit was interrupted at any step, as by the exception of a signal handler."""
+        with contextlib.suppress(RuntimeError):
+            block = block or self._blocks.find(caller, task)
+            self._blocks.close(block)
+            block.held._abandon()
+
+    async def _end_async(self, block: Block, error: BaseException | None) -> None:
         task = asyncio.current_task()
-        block = self._blocks.leave(sys._getframe(1), task)
+        self._blocks.close(block)
         cancelled_by_caller = isinstance(error, asyncio.CancelledError)
         if task and block.cancelled:
             # Like asyncio.timeout(), convert only the cancellation that this block has requested.

@@ -3,21 +3,15 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
-import functools
 import math
-import queue
-import time
 from collections.abc import Callable
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ._errors import FlomdError, LockBusyError, LockLostError, RefusedError, UnavailableError
 from ._http import Json
 from ._lease import NEVER, Claim, Lease
 from ._service import Service
-from ._support import SAFETY_MARGIN, Deadline, Lane, log, pauses
-
-T = TypeVar("T")
+from ._support import SAFETY_MARGIN, Deadline, Signal, log, monotonic, pauses
 
 # flomd 1.0.0 has no unlimited wait, so there a new request is made after this time. If the server's limit is lower,
 # the time is halved until the server accepts it.
@@ -52,33 +46,31 @@ class Request(Claim):
         self._backoff = pauses()
         self._has_reached_server = False
         self._is_withdrawn = False
-        self._follows_orphans = self._releases_orphans = False
+        self._releases_orphans = False
+        self._abandoned_before: int | None = None
 
     def run(self) -> Request:
-        woken: queue.SimpleQueue[None] = queue.SimpleQueue()
-        self.wake = lambda: woken.put(None) if woken.empty() else None
-        try:
-            while (pause := self._attempt(time.monotonic())) is not None:
-                with contextlib.suppress(queue.Empty):
-                    woken.get(timeout=pause)
-        except BaseException:
-            self._withdraw(time.monotonic())
-            raise
+        """Wait for the lock. After any exception, the caller must withdraw the request."""
+        # A SimpleQueue would not do: in Python 3.9, get(timeout=0) sometimes blocks forever.
+        woken = Signal()
+        self.wake = woken.set
+        while (pause := self._attempt(monotonic())) is not None:
+            woken.take(pause)
         return self
 
     async def run_async(self) -> Request:
         loop, woken = asyncio.get_running_loop(), asyncio.Event()
         self.wake = lambda: loop.call_soon_threadsafe(woken.set)
-        lane = self.service.entry_lanes[hash(self.label) % len(self.service.entry_lanes)]
+        lanes = self.service.entry_lanes
         try:
-            while (pause := await in_lane(lane, self._attempt)) is not None:
+            while (pause := await lanes.call(self.label, self._attempt)) is not None:
                 timer = loop.call_later(pause, woken.set)
                 try:
                     await woken.wait()
                 finally:
                     timer.cancel()
                 woken.clear()
-                lane = self.later_lane()
+                lanes = self.service.later_lanes
         except GeneratorExit:
             self._is_withdrawn = True
             self.abandon()
@@ -87,12 +79,12 @@ class Request(Claim):
             # An attempt that is under way sees the flag after it has registered, and cleans up by itself.
             self._is_withdrawn = True
             if self.lease:
-                await in_lane(self.later_lane(), self._withdraw)
+                await self.call_later(self.withdraw)
             raise
         return self
 
-    def later_lane(self) -> Lane:
-        return self.service.later_lanes[hash(self.label) % len(self.service.later_lanes)]
+    def call_later(self, function: Callable[[float], None]) -> asyncio.Future[None]:
+        return self.service.later_lanes.call(self.label, function)
 
     def hold_deadline(self, hold: float) -> Deadline:
         return NEVER if hold == math.inf else Deadline(hold - min(hold, self.service.ttl) * SAFETY_MARGIN)
@@ -100,23 +92,26 @@ class Request(Claim):
     def abandon(self) -> None:
         """Leave the release to the renewer."""
         if lease := self.lease:
-            lease.orphans.add(self.number)
-            self._unregister()
+            lease.abandon(self.number)
+            self.lease = None
 
     def _unregister(self) -> None:
-        lease, self.lease = self.lease, None
-        if lease:
+        if lease := self.lease:
             lease.remove(self.number)
+            self.lease = None
 
-    def _withdraw(self, since: float) -> None:
+    def withdraw(self, since: float) -> None:
         """Leave the queue, or release the lock if it has just been granted."""
         if lease := self.lease:
             self.abandon()
             if lease.awaits_restart():
                 return
-            with contextlib.suppress(Exception):
+            try:
                 lease.send("DELETE", f"/locks/{self.number}", None, since)
                 lease.orphans.discard(self.number)
+            except Exception as error:
+                if not lease.transport.has_caused(error):
+                    raise
 
     def _attempt(self, since: float) -> float | None:
         """Return None if the lock is held, or else the longest pause before the next attempt."""
@@ -133,7 +128,7 @@ class Request(Claim):
             return self._ask(lease, since)
         except LockBusyError as error:
             self._unregister()
-            if error.reason == "busy" and self._follows_orphans and not self._releases_orphans:
+            if error.reason == "busy" and lease and self._has_met_orphans(lease) and not self._releases_orphans:
                 # The holder may be a lock that this process has already released.
                 self._releases_orphans = True
             elif error.reason != "timed-out" or self.terms.wait != math.inf:
@@ -153,7 +148,8 @@ class Request(Claim):
     def _ask(self, lease: Lease, since: float) -> float | None:
         if self._releases_orphans:
             lease.release_orphans(since)
-        self._follows_orphans = bool(lease.orphans)
+        abandoned = lease.abandoned
+        self._abandoned_before = None if lease.orphans else abandoned
         terms, notices = self.terms, lease.notices
         wait = min(terms.wait, max(self._wait_end.remaining(), 0.001))
         # Each repetition restarts the hold time, so it counts from this moment.
@@ -169,6 +165,11 @@ class Request(Claim):
             raise RefusedError(f"unexpected response: {answer!r}")
         return max(min(self._wait_end.remaining(), MAX_WAIT), MIN_PAUSE)
 
+    def _has_met_orphans(self, lease: Lease) -> bool:
+        """Return whether a release was outstanding at any time during the last attempt."""
+        lease.abandon_interrupted()
+        return self._abandoned_before != lease.abandoned
+
     def _adapt(self, lease: Lease, rejected: str | None) -> bool:
         """Adapt the next attempt to flomd 1.0.0. Return false if the refusal has another cause."""
         if rejected == "owner":
@@ -181,7 +182,7 @@ class Request(Claim):
 
     def _endure(self, failure: FlomdError, since: float) -> float:
         """Give up after failures for the whole timeout, unless the request may still wait."""
-        self._outage = self._outage or Deadline(self.service.timeout - (time.monotonic() - since))
+        self._outage = self._outage or Deadline(self.service.timeout - (monotonic() - since))
         if self._outage.passed():
             if self._wait_end.passed() or (not self._has_reached_server and self._search_end.passed()):
                 self.abandon()
@@ -190,24 +191,3 @@ class Request(Claim):
                 self._has_warned = True
                 log.warning("still waiting for %s: %s", self.label, failure)
         return next(self._backoff)
-
-
-def in_lane(lane: Lane, function: Callable[[float], T]) -> asyncio.Future[T]:
-    """Call the function with the time at which it was queued. It runs even if the future is cancelled."""
-    loop, since = asyncio.get_running_loop(), time.monotonic()
-    future: asyncio.Future[T] = loop.create_future()
-
-    def run() -> None:
-        try:
-            complete = functools.partial(future.set_result, function(since))
-        except BaseException as error:
-            complete = functools.partial(future.set_exception, error)
-        with contextlib.suppress(RuntimeError):  # The loop may be closed.
-            loop.call_soon_threadsafe(lambda: future.done() or complete())
-
-    try:
-        lane.submit(run)
-    except RuntimeError:
-        # No thread can be started. Blocking the loop is better than a lock that is never released.
-        run()
-    return future

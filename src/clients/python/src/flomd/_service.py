@@ -8,17 +8,18 @@ import socket
 import sys
 import threading
 
-from ._http import Transport
+from ._http import MAX_DISTANT_CONNECTIONS, Transport
 from ._keeper import Keeper
+from ._lanes import Lanes
 from ._lease import Claim, Lease
-from ._support import Lane, duration
+from ._support import duration
 
 
 class Service:
     """Owns the client's lease, and replaces it when it has ended. Thread-safe.
 
     Attributes:
-        entry_lanes: Send the first attempts of tasks. One name always uses one lane, which keeps the order of calls.
+        entry_lanes: Send the first attempts of tasks. Each name has one lane, which keeps the order of calls.
         later_lanes: Send all other requests of tasks, so that holders do not queue behind new waiters.
     """
 
@@ -29,21 +30,21 @@ class Service:
         self.ttl = ttl
         self.timeout = timeout
         self.search_time = search_time
-        self.entry_lanes = (Lane(), Lane())
-        self.later_lanes = (Lane(), Lane(), Lane())
+        self.entry_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 2)
+        self.later_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 3)
         self._name = name
         self._attaches = attaches
-        self._lease: Lease | None = None
+        self.lease: Lease | None = None
         self._opening = threading.Lock()
 
     def register(self, claim: Claim, since: float) -> bool:
         """Give the claim a number in a lease that is being renewed. Return whether that needed a new lease."""
         with self._opening:
-            lease = before = self._lease
+            lease = before = self.lease
             if lease is None or not lease.is_usable():
                 lease = Lease(self.transport, self.ttl)
                 lease.send("POST", "", {"ttl": duration(self.ttl), "name": self._name or _describe_process()}, since)
-                self._lease = lease
+                self.lease = lease
             if not lease.add(claim):
                 Keeper(lease, self._attaches).start()
             return lease is not before

@@ -1,10 +1,11 @@
-"""Time that includes sleep, backoff, and worker threads."""
+"""Time that includes sleep, backoff, and a signal between threads."""
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import logging
 import math
-import queue
 import random
 import threading
 import time
@@ -15,6 +16,15 @@ log = logging.getLogger("flomd")
 # The client gives up its lock this part of the TTL before the server does.
 SAFETY_MARGIN = 1 / 5
 
+# freezegun replaces time.time and time.monotonic in every module, but the server's time goes on.
+monotonic: Callable[[], float]
+wall_clock: Callable[[], float]
+if hasattr(time, "clock_gettime"):
+    monotonic = functools.partial(time.clock_gettime, time.CLOCK_MONOTONIC)
+    wall_clock = functools.partial(time.clock_gettime, time.CLOCK_REALTIME)
+else:
+    monotonic, wall_clock = functools.partial(time.monotonic), functools.partial(time.time)
+
 
 class Deadline:
     """A point in time, some seconds from now.
@@ -24,11 +34,11 @@ class Deadline:
     """
 
     def __init__(self, seconds: float) -> None:
-        self._monotonic = time.monotonic() + seconds
-        self._wall = time.time() + seconds
+        self._monotonic = monotonic() + seconds
+        self._wall = wall_clock() + seconds
 
     def remaining(self) -> float:
-        return min(self._monotonic - time.monotonic(), self._wall - time.time())
+        return min(self._monotonic - monotonic(), self._wall - wall_clock())
 
     def passed(self) -> bool:
         return self.remaining() <= 0
@@ -42,32 +52,20 @@ class Deadline:
         return other if other.remaining() > self.remaining() else self
 
 
-class Lane:
-    """Runs functions in order on a daemon thread, which exits when it is idle. They must not raise."""
-
-    _IDLE_TIME = 1.0
+class Signal:
+    """Wakes one thread. Unlike threading.Event, it cannot be left locked by an exception from a signal handler."""
 
     def __init__(self) -> None:
-        self._work: queue.SimpleQueue[Callable[[], None]] = queue.SimpleQueue()
-        self._mutex = threading.Lock()
-        self._running = False
+        self._lock = threading.Lock()
+        self._lock.acquire()
 
-    def submit(self, function: Callable[[], None]) -> None:
-        with self._mutex:
-            if not self._running:
-                threading.Thread(target=self._run, name="flomd-request", daemon=True).start()
-                self._running = True
-            self._work.put(function)
+    def set(self) -> None:
+        with contextlib.suppress(RuntimeError):  # It is already set.
+            self._lock.release()
 
-    def _run(self) -> None:
-        while True:
-            try:
-                self._work.get(timeout=self._IDLE_TIME)()
-            except queue.Empty:
-                with self._mutex:
-                    if self._work.empty():
-                        self._running = False
-                        return
+    def take(self, timeout: float) -> bool:
+        """Wait until it is set, and clear it. Return false after the timeout."""
+        return self._lock.acquire(timeout=max(timeout, 0))
 
 
 def pauses(longest: float = 1.0) -> Iterator[float]:

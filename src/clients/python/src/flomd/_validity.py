@@ -39,6 +39,9 @@ class Validity:
     def is_promised(self) -> bool:
         return self.heard > self.given_up
 
+    def is_fresh(self) -> bool:
+        return not self._renewed.plus(self._ttl / 3).passed()
+
     def renew(self, sent: Deadline) -> None:
         with self._mutex:
             self._renewed = self._renewed.or_later(sent)

@@ -59,14 +59,17 @@ public record ClientToken(@Nullable Path caCertificate, Supplier<String> token) 
     private String current() {
         String text;
         try {
-            text = token.get().strip();
+            // A token that was read from a file may begin with a byte order mark.
+            text = token.get().replace("\uFEFF", "").strip();
         } catch (RuntimeException e) {
             throw e instanceof FlomException known
                     ? known
                     : new FlomException(ReturnCode.INVALID_OPTION, "the token is not available: " + e, e);
         }
         if (!text.matches("[!-~]+")) {
-            throw new FlomException(ReturnCode.INVALID_OPTION, "the token must consist of visible ASCII characters");
+            throw new FlomException(
+                    ReturnCode.INVALID_OPTION,
+                    "the token must consist of visible ASCII characters; if its file is UTF-16, save it as UTF-8");
         }
         return text;
     }

@@ -202,6 +202,8 @@ public final class ApiRoutes implements WebFilter {
         headers.setCacheControl("no-store");
         if (reply.body() instanceof Flux<?> events) {
             headers.setContentType(MediaType.TEXT_EVENT_STREAM);
+            // Without this header, nginx holds events back until its buffer is full.
+            headers.set("X-Accel-Buffering", "no");
             return asLongWait(write(events.cast(String.class), response), channel);
         }
         DataBuffer body = buffer(ApiJson.write(reply.body()));

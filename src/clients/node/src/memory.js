@@ -1,0 +1,188 @@
+'use strict';
+
+const { errorOf, quote } = require('./errors.js');
+const { Deadline } = require('./time.js');
+const { Transport } = require('./transport.js');
+
+/**
+ * A request, which waits until it has a token.
+ *
+ * @typedef {{ names: string[], client: string, reason?: string, shared: boolean, owner?: string, token: number,
+ *   holdMs: number, end: Deadline }} Entry
+ */
+
+/**
+ * @typedef {{ kind: string, resource: string | string[], mode?: string, wait?: string, hold?: string, keep?: string,
+ *   priority?: number, reason?: string, owner?: string }} Given
+ */
+
+/** The part of the lease API that FakeClient supports, answered from memory. */
+class MemoryTransport extends Transport {
+  /** @type {Map<number | string, Entry>} the client's requests by their numbers, and other locks by their names */
+  #entries = new Map();
+  #lastToken = 0;
+  #client;
+  #wake;
+
+  /**
+   * @param {string} client
+   * @param {(number: number) => void} wake
+   */
+  constructor(client, wake) {
+    super(['http://memory.invalid'], undefined, undefined, 1000);
+    this.#client = client;
+    this.#wake = wake;
+  }
+
+  /** @returns {never} */
+  get servers() {
+    throw new Error('a table in memory has no event stream and no worker thread');
+  }
+
+  /** @type {Transport['send']} */
+  async send(method, path, _secret, parameters) {
+    const given = /** @type {Given} */ (parameters);
+    this.#advance();
+    if (path === '/holder') return { holder: this.#holder(this.#entryOf(given)) };
+    if (!path) return { held: this.#numbers(({ token }) => token > 0), waiting: this.#numbers(({ token }) => !token) };
+    const number = Number(path.split('/').at(-1));
+    if (method === 'PUT') return this.#acquire(number, given);
+    this.#entries.delete(number);
+    this.#advance();
+    return { state: 'free' };
+  }
+
+  /**
+   * @param {string} resource
+   * @param {string} client
+   * @param {string | undefined} reason
+   */
+  occupy(resource, client, reason) {
+    this.#advance();
+    const entry = { ...this.#entryOf({ kind: 'lock', resource, reason }), client, token: 1 };
+    if (this.#holder(entry)) throw this.#refusal(entry, 'busy');
+    this.#entries.set(entry.names[0], entry);
+  }
+
+  /** @param {string} text */
+  vacate(text) {
+    if (!this.#entries.delete(nameOf(text))) throw new Error(`the lock ${quote(text)} was not made busy`);
+    this.#advance();
+  }
+
+  /** @param {string} text */
+  revoke(text) {
+    const numbers = this.#numbers(({ token, names }) => token > 0 && names.includes(nameOf(text)));
+    if (numbers.length === 0) throw new Error(`this client does not hold the lock ${quote(text)}`);
+    for (const number of numbers) this.#entries.delete(number);
+    return numbers;
+  }
+
+  /**
+   * @param {number} number
+   * @param {Given} given
+   */
+  #acquire(number, given) {
+    const entry = this.#entries.get(number) ?? this.#entryOf(given);
+    this.#entries.set(number, entry);
+    this.#advance();
+    if (entry.token) {
+      entry.end = entry.end.orLater(new Deadline(millis(given.hold)));
+      return { state: 'held', token: String(entry.token) };
+    }
+    const isOver = entry.end.passed;
+    if (!isOver && !this.#isDeadlocked(entry)) return { state: 'waiting' };
+    this.#entries.delete(number);
+    if (!isOver) throw this.#refusal(entry, 'deadlock');
+    throw this.#refusal(entry, given.wait === '0ms' ? 'busy' : 'timed-out');
+  }
+
+  /**
+   * @param {Given} given
+   * @returns {Entry}
+   */
+  #entryOf({ kind, resource, mode, wait, hold, keep, priority, reason, owner }) {
+    if (kind !== 'lock' || keep || priority)
+      throw new TypeError('a FakeClient has no semaphores, pools, keep times or priorities; use a server');
+    const names = [resource].flat().map(nameOf);
+    const end = new Deadline(millis(wait));
+    return { names, client: this.#client, reason, shared: mode === 'PR', owner, token: 0, holdMs: millis(hold), end };
+  }
+
+  /** Ends the locks whose hold time is over, and grants what is free in the order of the requests. */
+  #advance() {
+    for (const number of this.#numbers(({ token, end }) => token > 0 && end.passed)) this.#entries.delete(number);
+    for (const [key, entry] of this.#entries) {
+      if (entry.token || this.#holder(entry)) continue;
+      entry.token = ++this.#lastToken;
+      entry.end = new Deadline(entry.holdMs);
+      this.#wake(Number(key));
+    }
+  }
+
+  /** @param {(entry: Entry) => boolean} matches */
+  #numbers(matches) {
+    return [...this.#entries].flatMap(([key, entry]) => (typeof key === 'number' && matches(entry) ? [key] : []));
+  }
+
+  /** @param {Entry} entry */
+  #isDeadlocked(entry) {
+    const all = [...this.#entries.values()];
+    const awaited = new Set([entry]);
+    for (const waiter of awaited) {
+      for (const holder of all.filter((other) => blockedName(other, waiter))) {
+        const nested = all.filter(({ token, owner }) => !token && owner?.startsWith(`${holder.owner}:`));
+        if (nested.includes(entry)) return true;
+        nested.forEach((other) => awaited.add(other));
+      }
+    }
+    return false;
+  }
+
+  /** @param {Entry} entry */
+  #holder(entry) {
+    for (const other of this.#entries.values()) {
+      const resource = blockedName(other, entry);
+      if (resource) return { resource, client: other.client, ...(other.reason && { reason: other.reason }) };
+    }
+    return undefined;
+  }
+
+  /**
+   * @param {Entry} entry
+   * @param {string} reason
+   */
+  #refusal(entry, reason) {
+    return errorOf({
+      type: 'busy',
+      reason,
+      detail: `the request was refused (${reason})`,
+      holder: this.#holder(entry),
+    });
+  }
+}
+
+/**
+ * @param {Entry} holder
+ * @param {Entry} waiter
+ */
+function blockedName(holder, waiter) {
+  if (!holder.token || (holder.shared && waiter.shared)) return undefined;
+  return waiter.names.find((name) =>
+    holder.names.some((own) => `${own}/`.startsWith(`${name}/`) || name.startsWith(`${own}/`)),
+  );
+}
+
+/** @param {string} text */
+function nameOf(text) {
+  if (!text) throw errorOf({ type: 'bad-parameter', parameter: 'resource', detail: 'a name must not be empty' });
+  if (/^([A-Za-z][A-Za-z0-9]*|(\/[^/\\\p{Cc}]+)+)$/u.test(text)) return text;
+  return `/${text.replace(/[%/\\\p{Cc}]/gu, encodeURIComponent)}`;
+}
+
+/** @param {string | undefined} duration */
+function millis(duration = 'forever') {
+  return duration === 'forever' ? Infinity : parseInt(duration);
+}
+
+exports.MemoryTransport = MemoryTransport;

@@ -1,0 +1,15 @@
+import { Client } from './api.js';
+
+/**
+ * The real client with a lock table of its own in this process, for the tests of applications. A request for a
+ * semaphore or a pool, or with `keepMs` or `priority`, is rejected with a `TypeError`.
+ */
+export class FakeClient extends Client {
+  constructor(options?: { name?: string });
+  /** Lets another client hold this lock until {@link makeFree}. Throws a `LockBusyError` if it is held. */
+  makeBusy(name: string, holder?: { client?: string; reason?: string }): void;
+  /** Releases the lock that {@link makeBusy} has taken. */
+  makeFree(name: string): void;
+  /** Makes the holders of this lock lose it, as an operator can. Their signals are aborted when this returns. */
+  revoke(name: string): void;
+}

@@ -1,0 +1,50 @@
+'use strict';
+
+const { Client, SERVICE, describeProcess, rejectUnknown } = require('./client.js');
+const { MemoryTransport } = require('./memory.js');
+const { Service } = require('./service.js');
+
+/** @import * as api from './testing-api.js' */
+
+/**
+ * A client that needs no server. Its documentation is in testing-api.d.ts.
+ *
+ * @implements {api.FakeClient}
+ */
+class FakeClient extends Client {
+  #table;
+  #service;
+
+  /** @param {{ name?: string }} [options] */
+  constructor({ name = describeProcess(), ...unknown } = {}) {
+    rejectUnknown(unknown);
+    const table = new MemoryTransport(name, (number) => service.lease?.waiting.get(number)?.wake());
+    /** @type {Service} */
+    const service = new Service(table, { ttlMs: 30_000, timeoutMs: 10_000, searchMs: 0, name, crashDetection: false });
+    super(undefined, { [SERVICE]: service });
+    this.#table = table;
+    this.#service = service;
+  }
+
+  /**
+   * @param {string} name
+   * @param {{ client?: string, reason?: string }} [holder]
+   */
+  makeBusy(name, { client = 'another client', reason, ...unknown } = {}) {
+    rejectUnknown(unknown);
+    this.#table.occupy(name, client, reason);
+  }
+
+  /** @param {string} name */
+  makeFree(name) {
+    this.#table.vacate(name);
+  }
+
+  /** @param {string} name */
+  revoke(name) {
+    for (const number of this.#table.revoke(name))
+      this.#service.lease?.lose(number, 'revoked', 'the test has revoked it');
+  }
+}
+
+exports.FakeClient = FakeClient;

@@ -1,0 +1,40 @@
+"""A client for the tests of applications, which needs no server."""
+
+from __future__ import annotations
+
+from ._client import DEFAULT_TIMEOUT, Client
+from ._memory import MemoryTransport
+from ._service import Service
+
+__all__ = ["FakeClient"]
+
+
+class FakeClient(Client):
+    """The real client with a lock table of its own in this process. Thread-safe.
+
+    A request for a semaphore or a pool, or with ``keep`` or ``priority``, raises NotImplementedError.
+    """
+
+    def __init__(self, *, name: str | None = None) -> None:
+        self._table = MemoryTransport(self._wake)
+        service = Service(self._table, 30, DEFAULT_TIMEOUT, 0, name, False)
+        self._service = lambda: service
+
+    def make_busy(self, name: str, *, client: str = "another client", reason: str | None = None) -> None:
+        """Let another client hold this lock until make_free(). Raises LockBusyError if it is held."""
+        self._table.occupy(name, client, reason)
+
+    def make_free(self, name: str) -> None:
+        """Release the lock that make_busy() has taken."""
+        self._table.vacate(name)
+
+    def revoke(self, name: str) -> None:
+        """Make the holders of this lock lose it, as an operator can. They know of it when this returns."""
+        numbers, lease = self._table.revoke(name), self._service().lease
+        assert lease
+        for number in numbers:
+            lease.lose(number, "revoked", "the test has revoked it")
+
+    def _wake(self, number: int) -> None:
+        if lease := self._service().lease:
+            lease.wake(number)
