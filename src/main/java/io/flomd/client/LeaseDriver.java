@@ -215,10 +215,9 @@ final class LeaseDriver implements LeaseSession.Environment {
         } finally {
             run(now -> session.forget(patience));
         }
-        switch (read(session::state)) {
-            case OPEN -> {}
-            case CLOSING, CLOSED -> throw Refusals.clientClosed();
-            case IDLE, OPENING, ENDING -> throw patience.failure(System.nanoTime());
+        if (!patience.isQueued()) {
+            calls.requireOpen();
+            throw patience.failure(System.nanoTime());
         }
     }
 

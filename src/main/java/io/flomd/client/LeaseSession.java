@@ -53,7 +53,7 @@ final class LeaseSession implements LeaseLinks.Owner {
     /** A server that owes an answer and says nothing for this long is asked for a renewal, to see if it is alive. */
     private static final long QUIET_NANOS = 1_000_000_000;
 
-    enum State {
+    private enum State {
         IDLE,
         OPENING,
         OPEN,
@@ -110,10 +110,6 @@ final class LeaseSession implements LeaseLinks.Owner {
         this.links = new LeaseLinks(settings, failover, environment::connect, this);
     }
 
-    State state() {
-        return state;
-    }
-
     /** Whether nothing can happen until the application calls again. */
     boolean isAtRest() {
         return state == State.CLOSED || (state == State.IDLE && requests.isEmpty());
@@ -160,7 +156,7 @@ final class LeaseSession implements LeaseLinks.Owner {
         if (Times.hasPassed(confirmByNanos(), nowNanos)) {
             onSilence(nowNanos);
         }
-        if (requests.onTime(nowNanos)) {
+        if (requests.onTime(nowNanos) || (state == State.IDLE && !openers.isEmpty())) {
             use(nowNanos);
         }
         links.onTime(nowNanos);
@@ -179,10 +175,15 @@ final class LeaseSession implements LeaseLinks.Owner {
         }
     }
 
-    /** Opens the lease. The call {@linkplain #isWaiting waits} until it is open or the patience runs out. */
+    /**
+     * Opens the lease if necessary. The call {@linkplain #isWaiting waits} until the lease has a server, which marks it
+     * as queued, or until its patience runs out.
+     */
     void open(Patience call, long nowNanos) {
         use(nowNanos);
-        if (state == State.OPENING) {
+        if (state == State.OPEN && links.current() != null) {
+            call.onQueued(nowNanos);
+        } else if (secret() != null) {
             openers.add(call);
         }
     }
@@ -318,6 +319,7 @@ final class LeaseSession implements LeaseLinks.Owner {
         renewalNanos = sinceNanos + (long) (SessionTimeout.ofMillis(ttlMillis).heartbeatNanos() * jitter);
         isConfirmed |= asked.coversLocks() && sinceNanos - wakeNanos >= 0;
         state = state == State.OPENING ? State.OPEN : state;
+        openers.forEach(call -> call.onQueued(nowNanos));
         openers.clear();
         if (links.onConfirmed(link, nowNanos)) {
             server = link.server;
@@ -433,7 +435,6 @@ final class LeaseSession implements LeaseLinks.Owner {
 
     private void end(LockLoss why, @Nullable LeaseLink finished, long nowNanos) {
         forgetLease(finished);
-        openers.clear();
         requests.forEach(nowNanos, request -> request.onLeaseLost(why, false, nowNanos));
     }
 

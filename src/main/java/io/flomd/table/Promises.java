@@ -123,7 +123,7 @@ final class Promises {
             refusal = "it has no such session";
         } else if (command.attempt() <= promise.attempt || !isUnused(fresh)) {
             refusal = "the attempt is out of order";
-        } else if (promise.isBroken || promise.session.compounds().stream().anyMatch(one -> one.loss != null)) {
+        } else if (promise.isBroken || hasLostPart(promise.session)) {
             refusal = "one of the locks was revoked, or its parent lock has ended";
         } else {
             Session resumed = promise.session;
@@ -137,6 +137,15 @@ final class Promises {
             promise.isAbsent = false;
         }
         table.context.emit(new LockEffect.Resumed(id, refusal));
+    }
+
+    private static boolean hasLostPart(Session session) {
+        for (CompoundRequest compound : session.compounds()) {
+            if (compound.loss != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isUnused(Session session) {

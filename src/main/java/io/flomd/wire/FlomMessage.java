@@ -79,6 +79,40 @@ public sealed interface FlomMessage {
             task = TaskName.orNull(task);
         }
 
+        /** Creates a request that accepts no promises. */
+        public LockRequest(
+                @Nullable String peerId,
+                String name,
+                int mode,
+                boolean mayWait,
+                int quantity,
+                boolean mayCreate,
+                int lifespanMillis,
+                boolean tokenWanted,
+                @Nullable String process,
+                @Nullable String traceparent,
+                @Nullable LeaseRequestAttributes lease,
+                @Nullable String task,
+                @Nullable OptionAttributes options,
+                @Nullable String from) {
+            this(
+                    peerId,
+                    name,
+                    mode,
+                    mayWait,
+                    quantity,
+                    mayCreate,
+                    lifespanMillis,
+                    tokenWanted,
+                    process,
+                    traceparent,
+                    lease,
+                    task,
+                    options,
+                    from,
+                    null);
+        }
+
         /** Creates a request that does not ask for the session timeout. */
         public LockRequest(
                 @Nullable String peerId,

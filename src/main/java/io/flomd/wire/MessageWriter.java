@@ -178,12 +178,12 @@ public final class MessageWriter {
         if (compound != null) {
             compound(sink, compound);
         }
+        putUnlessNull(sink, MarkupName.FROM.attribute, request.from());
         PromiseAttributes promise = request.promise();
         if (promise != null) {
             putUnlessNull(sink, MarkupName.PROMISE.attribute, Long.toString(promise.number()));
             putUnlessNull(sink, MarkupName.RESUME.attribute, promise.resume());
         }
-        putUnlessNull(sink, MarkupName.FROM.attribute, request.from());
         putUnlessNull(
                 sink,
                 MarkupName.ATTACH.attribute,

@@ -13,7 +13,7 @@ class ClientSettingsTest {
     void rejectsInvalidTimeouts() {
         ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("x", 1));
         assertThat(settings.build().nodeTimeout()).isEqualTo(Duration.ofSeconds(3));
-        assertThat(settings.build().reconnectTimeout()).isEqualTo(Duration.ofMinutes(2));
+        assertThat(settings.build().reconnectTimeout()).isEqualTo(Duration.ofMinutes(6));
         settings.nodeTimeout(Duration.ofNanos(1))
                 .reconnectTimeout(Duration.ZERO)
                 .build();

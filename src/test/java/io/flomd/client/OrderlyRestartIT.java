@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.FlomApplication;
@@ -126,6 +127,7 @@ class OrderlyRestartIT {
         pair.parts().get(0).release();
         Future<?> commit = threads.submit(number::release);
         assertThat(kept.isHeld()).isTrue();
+        assertThatThrownBy(client::connect).isInstanceOf(ServerUnavailableException.class);
         start("data");
 
         get(commit);

@@ -49,6 +49,9 @@ public final class ServerSearch {
      * @throws FlomException if none is found in time
      */
     public void connect(Runnable onMissing) throws InterruptedException {
+        long discovery = client.settings().server() instanceof ServerAddress.Multicast
+                ? (long) settings.discoveryAttempts * settings.discoveryTimeoutMillis
+                : 0;
         AtomicBoolean isMissing = new AtomicBoolean();
         Runnable noteMissing = () -> {
             if (!isMissing.getAndSet(true)) {
@@ -56,7 +59,7 @@ public final class ServerSearch {
             }
         };
         try {
-            remaining(why -> {
+            remaining(discovery, why -> {
                         noteMissing.run();
                         onOutage(why);
                     })
@@ -90,15 +93,12 @@ public final class ServerSearch {
 
     /** Returns the rest of the command's wait for a server. */
     public ServerWait remaining() {
-        return remaining(this::onOutage);
+        return remaining(0, this::onOutage);
     }
 
-    private ServerWait remaining(Consumer<FlomException> listener) {
+    private ServerWait remaining(long discoveryMillis, Consumer<FlomException> listener) {
         // One attempt gets enough time to succeed, however short -o is.
-        long discovery = client.settings().server() instanceof ServerAddress.Multicast
-                ? (long) settings.discoveryAttempts * settings.discoveryTimeoutMillis
-                : 0;
-        long shortest = discovery + client.settings().nodeTimeout().toMillis();
+        long shortest = discoveryMillis + client.settings().nodeTimeout().toMillis();
         return ServerWait.of(
                 Duration.ofMillis(leftOf(searchMillis())),
                 Duration.ofMillis(Math.max(shortest, leftOf(answerMillis()))),
