@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+import signal
 import time
 
 from promiser import Promiser
 from proxy import Delay, Forward, Response, drop_request, drop_response, respond
 from scenarios import await_waiter
-from service import TIMEOUT, eventually
+from service import TIMEOUT, Rival, eventually
 from stage import DRIVERS, SHORT_TTL_MS, Program, Stage, scenario
 
 TTL = SHORT_TTL_MS / 1000
@@ -32,6 +33,36 @@ def hold(stage: Stage, tls: bool = False, **options: object) -> tuple[Promiser, 
 def expect_usual_loss(driver: Program) -> None:
     cut_off = time.time()
     assert driver.expect_loss("not-renewed")["time"] < cut_off + TTL
+
+
+@scenario("all")
+def holders_and_waiters_live_through_the_restart_of_a_real_server(stage: Stage) -> None:
+    service = stage.new_service(f"--flom.cluster.data-directory={stage.folder}/data")
+    options = json.dumps({"url": service.url, "ttlMs": 2 * SHORT_TTL_MS})
+    groups = {f"/{client}": [stage.run(*DRIVERS[client], options) for _ in range(3)] for client in ("python", "node")}
+    for name, (holder, waiter, keeper) in groups.items():
+        holder.enter(name)
+        waiter.request(name)
+        keeper.enter(name + "-kept", keepMs=600_000)
+    eventually("the waiters", lambda: all(map(service.waiters, groups)))
+    tokens = {name: service.holders(name)[0]["token"] for name in groups}
+    service.stop()
+    for _, waiter, keeper in groups.values():
+        keeper.leave()
+        keeper.kill()
+        waiter.process.send_signal(signal.SIGSTOP)
+    time.sleep(2 * TTL)
+    service.start()
+    service.await_ready()
+    for name, (holder, _, _) in groups.items():
+        assert service.holders(name)[0]["token"] == tokens[name]
+        holder.leave()
+    # The turn of each waiter comes while it is absent, so its request is retired.
+    eventually("free locks", lambda: not any(map(service.holders, groups)))
+    for name, (_, waiter, _) in groups.items():
+        waiter.process.send_signal(signal.SIGCONT)
+        assert int(waiter.expect("held")["token"]) > int(tokens[name])
+        assert not Rival(service, name + "-kept").holds
 
 
 @scenario()
@@ -174,6 +205,14 @@ def a_release_during_a_restart_is_delivered_later_and_does_not_make_the_lock_bus
     server.start(1)
     eventually("the release", stage.is_free)
     assert "could not be released" not in stage.output()
+
+
+@scenario()
+def a_keep_time_applies_even_if_the_release_is_never_delivered(stage: Stage) -> None:
+    driver = stage.driver(ttlMs=SHORT_TTL_MS)
+    driver.enter(stage.name, keepMs=600_000)
+    driver.kill()
+    assert not stage.rival(wait=f"{SHORT_TTL_MS + 3000}ms").holds
 
 
 @scenario()

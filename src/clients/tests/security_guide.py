@@ -68,6 +68,17 @@ def check_mistakes(variables: dict[str, str]) -> None:
             assert re.search(f"(flom|Error|Exception): .*{word}", job.output()), job.output()
 
 
+def check_saved_files(variables: dict[str, str]) -> None:
+    """The scenarios check the same for Python and Node."""
+    for file in ("token", "ca.pem"):
+        Path(f"saved-{file}").write_bytes(Path(file).read_text().replace("\n", "\r\n").encode("utf-16"))
+    saved = {name: f"saved-{value}" if value in ("token", "ca.pem") else value for name, value in variables.items()}
+    pasted = {**saved, "FLOM_CLIENT_TOKEN_FILE": "", "FLOM_CLIENT_TOKEN": f"\ufeff{variables['FLOM_TOKEN']}\r"}
+    for job in (Job("flom", saved, prefix=REMOTE), Job("spring", {**pasted, "LC_ALL": "C.UTF-8"}, prefix=REMOTE)):
+        job.await_start()
+        job.finish()
+
+
 def check_rotation(variables: dict[str, str]) -> None:
     jobs = [Job(kind, variables, prefix=REMOTE) for kind in KINDS]
     for job in jobs:
@@ -100,6 +111,7 @@ def main() -> None:
     assert b"listening" in capture.stderr.readline()
     variables = follow_guide()
     check_mistakes(variables)
+    check_saved_files(variables)
     check_rotation(variables)
     capture.terminate()
     capture.wait()

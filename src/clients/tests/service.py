@@ -67,6 +67,10 @@ class Service:
         with self._log.open("a") as log:
             self._process = subprocess.Popen(self._command, cwd=self._folder, stdout=log, stderr=log)
 
+    def stop(self) -> None:
+        self._process.terminate()
+        self._process.wait(TIMEOUT)
+
     def kill(self) -> None:
         self._process.kill()
         self._process.wait()
