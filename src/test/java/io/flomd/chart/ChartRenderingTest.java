@@ -157,6 +157,15 @@ class ChartRenderingTest {
     }
 
     @Test
+    void singlePersistentServerDrainsUnlessItReliesOnItsPromiseAlone() {
+        String single = "cluster: {enabled: true, nodes: 1}\n";
+        String config = "config: {flom: {cluster: {restart-grace: 10m}, server: {drain-timeout: 0s}}}";
+        assertThat(Chart.renderValues(single).plain().toString()).contains("drain-timeout: 15s");
+        assertThat(Chart.renderValues(single + config).plain().toString())
+                .contains("drain-timeout: 0s", "restart-grace: 10m");
+    }
+
+    @Test
     void rendersExtraContainersAndObjects() {
         RenderedChart chart = Chart.renderValues("""
                 initContainers: [{name: before, image: a}]
