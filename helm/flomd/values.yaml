@@ -263,6 +263,8 @@ prometheusRule:
     heap: 0.85
     # -- Number of lost clients in 15 minutes that triggers FlomdClientsVanish.
     vanished: 5
+    # -- Number of lost locks in 15 minutes above which FlomdLocksLost fires.
+    lostLocks: 0
     # -- Number of protocol errors in 15 minutes that triggers FlomdBadMessages.
     badMessages: 10
     # -- Number of denied requests in 15 minutes that triggers FlomdRefusals.

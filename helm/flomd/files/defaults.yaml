@@ -106,6 +106,7 @@ prometheusRule.thresholds.holdSeconds: 86400
 prometheusRule.thresholds.lineWaiters: 100
 prometheusRule.thresholds.heap: 0.85
 prometheusRule.thresholds.vanished: 5
+prometheusRule.thresholds.lostLocks: 0
 prometheusRule.thresholds.badMessages: 10
 prometheusRule.thresholds.refusals: 20
 prometheusRule.thresholds.certificateSeconds: 1209600

@@ -111,7 +111,7 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdConnectionsNearLimit") }}
         - alert: FlomdLimitReached
           expr: >-
-            sum by (namespace, job, limit) (increase(flom_limits_total{ {{- $series }},limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls"}[5m])) > 0
+            sum by (namespace, job, limit) (increase(flom_limits_total{ {{- $series }},limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls|max-jobs"}[5m])) > 0
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
@@ -138,6 +138,33 @@ spec:
             summary: 'A client has held a lock for {{ "{{ $value | humanizeDuration }}" }}'
             description: 'The client may be hung, or may have failed to release the lock.'
             {{- include "flomd.runbook" (list $ "FlomdHoldTooLong") }}
+        - alert: FlomdJobFailed
+          expr: >-
+            max by (namespace, job, resource) (flom_job_failed{ {{- $series -}} }) > 0
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'The job {{ "{{ $labels.resource }}" }} has failed'
+            description: 'Its last run failed, lost its lock or could not be started.'
+            {{- include "flomd.runbook" (list $ "FlomdJobFailed") }}
+        - alert: FlomdJobOverdue
+          expr: >-
+            max by (namespace, job, resource) (flom_job_overdue{ {{- $series -}} }) > 0
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'The job {{ "{{ $labels.resource }}" }} is overdue'
+            description: 'It has not succeeded in time. It hangs, keeps failing or is no longer called.'
+            {{- include "flomd.runbook" (list $ "FlomdJobOverdue") }}
+        - alert: FlomdLocksLost
+          expr: >-
+            sum by (namespace, job) (increase(flom_holds_lost_total{ {{- $series -}} }[15m])) > {{ int64 $over.lostLocks }}
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'Clients have lost locks in the last 15 minutes'
+            description: 'Their work may be incomplete. The log names each lock, its holder and the cause.'
+            {{- include "flomd.runbook" (list $ "FlomdLocksLost") }}
         - alert: FlomdLineTooLong
           expr: >-
             max by (namespace, job) (flom_waiters_longest_line{ {{- $series -}} }) > {{ int64 $over.lineWaiters }}

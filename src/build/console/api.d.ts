@@ -235,6 +235,33 @@ interface Info {
   cutOffMillis?: number;
 }
 
+interface JobPage {
+  persistent: boolean;
+  items: Job[];
+  next?: string;
+}
+
+interface Job {
+  name: string;
+  period?: string;
+  state: 'ok' | 'running' | 'failed' | 'overdue' | 'new';
+  persistent: boolean;
+  lastSuccess?: string;
+  overdueAt?: string;
+  runs: JobRun[];
+}
+
+interface JobRun {
+  id: string;
+  attempt: number;
+  holder: string;
+  start: string;
+  end?: string;
+  durationMillis: number;
+  outcome: 'running' | 'succeeded' | 'failed' | 'lost' | 'not-started';
+  status?: number;
+}
+
 interface Cluster {
   node: string;
   ready: boolean;

@@ -459,6 +459,86 @@ tests:
       - eval_time: 5m
         alertname: FlomdDiscoveryUnanswered
         exp_alerts: []
+  # A job has failed.
+  - interval: 30s
+    input_series:
+      - series: 'flom_job_failed{namespace="locking",job="flomd",resource="/nightly"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdJobFailed
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+              resource: /nightly
+            exp_annotations:
+              summary: 'The job /nightly has failed'
+              description: 'Its last run failed, lost its lock or could not be started.'
+  # It has not.
+  - interval: 30s
+    input_series:
+      - series: 'flom_job_failed{namespace="locking",job="flomd",resource="/nightly"}'
+        values: '0x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdJobFailed
+        exp_alerts: []
+  # A job is overdue.
+  - interval: 30s
+    input_series:
+      - series: 'flom_job_overdue{namespace="locking",job="flomd",resource="/nightly"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdJobOverdue
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+              resource: /nightly
+            exp_annotations:
+              summary: 'The job /nightly is overdue'
+              description: 'It has not succeeded in time. It hangs, keeps failing or is no longer called.'
+  # It is not.
+  - interval: 30s
+    input_series:
+      - series: 'flom_job_overdue{namespace="locking",job="flomd",resource="/nightly"}'
+        values: '0x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdJobOverdue
+        exp_alerts: []
+  # One lock is lost.
+  - interval: 30s
+    input_series:
+      - series: 'flom_holds_lost_total{namespace="locking",job="flomd"}'
+        values: '3x4 4x15'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdLocksLost
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+            exp_annotations:
+              summary: 'Clients have lost locks in the last 15 minutes'
+              description: 'Their work may be incomplete. The log names each lock, its holder and the cause.'
+  # All losses are old.
+  - interval: 30s
+    input_series:
+      - series: 'flom_holds_lost_total{namespace="locking",job="flomd"}'
+        values: '3x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdLocksLost
+        exp_alerts: []
   # A lock is held for more than a day.
   - interval: 30s
     input_series:

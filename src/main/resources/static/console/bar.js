@@ -9,13 +9,13 @@ import { say } from './notice.js';
 import { openServer } from './service.js';
 import { hasPeers, info } from './state.js';
 
-const TABS = [['', 'Overview'], ['resources', 'Resources'], ['sessions', 'Sessions']];
+const TABS = [['', 'Overview'], ['resources', 'Resources'], ['sessions', 'Sessions'], ['jobs', 'Jobs']];
 /**
  * Maps each detail page to the tab that is highlighted for it.
  *
  * @type {Record<string, string>}
  */
-const TAB_OF = { resource: 'resources', session: 'sessions' };
+const TAB_OF = { resource: 'resources', session: 'sessions', job: 'jobs' };
 const TYPING_MILLIS = 150;
 let typing = 0;
 

@@ -35,7 +35,7 @@ export function filters(page, parameters, names, fields = nothing) {
   return html`<button class="filter" @click=${toggle} aria-expanded=${isOpen} aria-controls="filters">Filters${set ? ` (${set})` : ''}</button>
     <form id="filters" class="filters ${isOpen ? 'open' : ''}" aria-label="Filters" @change=${pick} @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
       ${fields}
-      ${CLIENT.map(([name, title], place) => (place < common || parameters[name] ? html`<label>${title}
+      ${CLIENT.map(([name, title], place) => (names.includes(name) && (place < common || parameters[name]) ? html`<label>${title}
         <input name=${name} size="10" .value=${parameters[name] ?? ''} autocomplete="off" spellcheck="false"></label>` : nothing))}
       ${names.some((name) => parameters[name]) ? html`<a href=${link(page, { sort: parameters.sort, order: parameters.order })}>Clear</a>` : nothing}
     </form>`;

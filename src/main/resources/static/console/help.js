@@ -10,7 +10,7 @@ const KEYS = [
   [['Enter'], 'open the row'],
   [['r'], 'release the lock of this row'],
   [['Esc'], 'close, clear the search, or go back'],
-  [['1', '2', '3'], 'overview, resources, sessions'],
+  [['1', '2', '3', '4'], 'overview, resources, sessions, jobs'],
   [['?'], 'this help'],
 ];
 

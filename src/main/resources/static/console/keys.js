@@ -3,7 +3,7 @@ import { isDialogOpen } from './dialog.js';
 import { openHelp } from './help.js';
 
 /** @type {Record<string, string>} */
-const PAGES = { 1: '#/', 2: '#/resources', 3: '#/sessions' };
+const PAGES = { 1: '#/', 2: '#/resources', 3: '#/sessions', 4: '#/jobs' };
 
 /** Installs the keyboard listener. */
 export function listenToKeys() {

@@ -4,6 +4,7 @@ import { takeTokenOfLink } from './access.js';
 import { bar, showSearch } from './bar.js';
 import { drawDialog } from './dialog.js';
 import { connect } from './events.js';
+import { job, jobs } from './jobs.js';
 import { listenToKeys } from './keys.js';
 import { here } from './links.js';
 import { login } from './login.js';
@@ -22,7 +23,7 @@ import { visible } from './text.js';
  * @typedef {{title: string, refresh: () => void, render: () => unknown, drawn?: () => void, stop: () => void}} Shown
  * @type {Map<string, (parameters: Record<string, string | undefined>) => Shown>}
  */
-const PAGES = new Map(Object.entries({ '': overview, resources, resource, sessions, session }));
+const PAGES = new Map(Object.entries({ '': overview, resources, resource, sessions, session, jobs, job }));
 const INFO_MILLIS = 5000;
 
 const main = /** @type {HTMLElement} */ (document.getElementById('main'));

@@ -528,11 +528,17 @@ spec:
         - alert: FlomdConnectionsNearLimit
           expr: max by (namespace, job) (sum by (namespace, job, instance) (flom_connections{namespace="locking",job="locks-of-everybody"})) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="locks-of-everybody",limit="max-connections"}) > 0.9
         - alert: FlomdLimitReached
-          expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="locks-of-everybody",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls"}[5m])) > 0
+          expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="locks-of-everybody",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls|max-jobs"}[5m])) > 0
         - alert: FlomdWaitTooLong
           expr: max by (namespace, job) (flom_waiters_oldest_seconds{namespace="locking",job="locks-of-everybody"}) > 600
         - alert: FlomdHoldTooLong
           expr: max by (namespace, job) (flom_holders_oldest_seconds{namespace="locking",job="locks-of-everybody"}) > 86400
+        - alert: FlomdJobFailed
+          expr: max by (namespace, job, resource) (flom_job_failed{namespace="locking",job="locks-of-everybody"}) > 0
+        - alert: FlomdJobOverdue
+          expr: max by (namespace, job, resource) (flom_job_overdue{namespace="locking",job="locks-of-everybody"}) > 0
+        - alert: FlomdLocksLost
+          expr: sum by (namespace, job) (increase(flom_holds_lost_total{namespace="locking",job="locks-of-everybody"}[15m])) > 0
         - alert: FlomdLineTooLong
           expr: max by (namespace, job) (flom_waiters_longest_line{namespace="locking",job="locks-of-everybody"}) > 100
         - alert: FlomdClientsVanish

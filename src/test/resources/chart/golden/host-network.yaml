@@ -264,11 +264,17 @@ spec:
         - alert: FlomdConnectionsNearLimit
           expr: max by (namespace, job) (sum by (namespace, job, instance) (flom_connections{namespace="locking",job="flomd"})) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-connections"}) > 0.8
         - alert: FlomdLimitReached
-          expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="flomd",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls"}[5m])) > 0
+          expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="flomd",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls|max-jobs"}[5m])) > 0
         - alert: FlomdWaitTooLong
           expr: max by (namespace, job) (flom_waiters_oldest_seconds{namespace="locking",job="flomd"}) > 600
         - alert: FlomdHoldTooLong
           expr: max by (namespace, job) (flom_holders_oldest_seconds{namespace="locking",job="flomd"}) > 86400
+        - alert: FlomdJobFailed
+          expr: max by (namespace, job, resource) (flom_job_failed{namespace="locking",job="flomd"}) > 0
+        - alert: FlomdJobOverdue
+          expr: max by (namespace, job, resource) (flom_job_overdue{namespace="locking",job="flomd"}) > 0
+        - alert: FlomdLocksLost
+          expr: sum by (namespace, job) (increase(flom_holds_lost_total{namespace="locking",job="flomd"}[15m])) > 0
         - alert: FlomdLineTooLong
           expr: max by (namespace, job) (flom_waiters_longest_line{namespace="locking",job="flomd"}) > 100
         - alert: FlomdClientsVanish

@@ -132,7 +132,7 @@ spec:
             description: flomd will refuse new clients when it reaches flom.server.max-connections.
             runbook_url: https://runbooks.example.com/flomd/FlomdConnectionsNearLimit.md
         - alert: FlomdLimitReached
-          expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="flomd",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls"}[5m])) > 0
+          expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="flomd",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls|max-jobs"}[5m])) > 0
           labels:
             namespace: locking
             service: flomd
@@ -163,6 +163,36 @@ spec:
             summary: A client has held a lock for {{ $value | humanizeDuration }}
             description: The client may be hung, or may have failed to release the lock.
             runbook_url: https://runbooks.example.com/flomd/FlomdHoldTooLong.md
+        - alert: FlomdJobFailed
+          expr: max by (namespace, job, resource) (flom_job_failed{namespace="locking",job="flomd"}) > 0
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: The job {{ $labels.resource }} has failed
+            description: Its last run failed, lost its lock or could not be started.
+            runbook_url: https://runbooks.example.com/flomd/FlomdJobFailed.md
+        - alert: FlomdJobOverdue
+          expr: max by (namespace, job, resource) (flom_job_overdue{namespace="locking",job="flomd"}) > 0
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: The job {{ $labels.resource }} is overdue
+            description: It has not succeeded in time. It hangs, keeps failing or is no longer called.
+            runbook_url: https://runbooks.example.com/flomd/FlomdJobOverdue.md
+        - alert: FlomdLocksLost
+          expr: sum by (namespace, job) (increase(flom_holds_lost_total{namespace="locking",job="flomd"}[15m])) > 0
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: Clients have lost locks in the last 15 minutes
+            description: Their work may be incomplete. The log names each lock, its holder and the cause.
+            runbook_url: https://runbooks.example.com/flomd/FlomdLocksLost.md
         - alert: FlomdLineTooLong
           expr: max by (namespace, job) (flom_waiters_longest_line{namespace="locking",job="flomd"}) > 100
           for: 5m

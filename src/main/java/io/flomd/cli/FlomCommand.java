@@ -1,5 +1,6 @@
 package io.flomd.cli;
 
+import io.flomd.cli.admin.ForgetCommand;
 import io.flomd.cli.admin.ReleaseCommand;
 import io.flomd.cli.admin.ShowCommand;
 import io.flomd.cli.options.Action;
@@ -13,6 +14,7 @@ import io.flomd.cli.options.Options;
 import io.flomd.cli.options.RawArguments;
 import io.flomd.cli.options.SetHint;
 import io.flomd.cli.options.SettingsReader;
+import io.flomd.cli.process.ExecFailure;
 import io.flomd.cli.process.Launcher;
 import io.flomd.cli.process.ProcessTree;
 import io.flomd.cli.service.ClientFactory;
@@ -140,6 +142,7 @@ public final class FlomCommand {
             case EXTEND -> extend(settings, trace, String.valueOf(line.text(Options.EXTEND)));
             case RELEASE_KEY -> releaseKey(settings, trace, String.valueOf(line.text(Options.RELEASE_KEY)));
             case RELEASE -> new ReleaseCommand(http, line, output).run();
+            case FORGET -> new ForgetCommand(http, line, output).run();
             case SHOW -> show(settings, http);
             case CONSOLE -> {
                 output.out(http.consoleLink());
@@ -246,13 +249,31 @@ public final class FlomCommand {
                     .because("specify a lock and a command, for example: flom -r /backup -- ./backup. See flom --help");
         }
         printNameHints(settings);
+        if (settings.keepMillis > 0
+                && ExecFailure.isCertain(words.get(0), context.environment().get("PATH"))) {
+            if (settings.resourceTimeoutMillis == 0) {
+                // Holding the lock even for a moment would make the other hosts skip the job.
+                LockedCommandRunner.printUnable(words, settings, context);
+                return ExitStatus.UNABLE_TO_EXECUTE_COMMAND;
+            }
+            // The current holder may yet install the program.
+            settings.defersKeep = settings.keepIf == CommandSettings.KeepIf.ALWAYS;
+        }
         UnlockedFallback fallback =
                 settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, trace) : null;
         try (CancelOnShutdown cancellation =
                         settings.leaseMillis == 0 ? null : CancelOnShutdown.begin(context, launcher);
                 FlomClient client = clients(settings).open(programOf(words), trace)) {
             LockRequester requester = new LockRequester(client, settings, context, trace);
-            HeldLock lock = fallback == null ? requester.acquire() : fallback.acquireIfPossible(requester);
+            ScheduledRun job = settings.once == null
+                    ? null
+                    : new ScheduledRun(client, requester, settings, output, trace.seesWaits());
+            HeldLock lock = job != null
+                    ? job.acquire()
+                    : fallback == null ? requester.acquire() : fallback.acquireIfPossible(requester);
+            if (job != null && lock == null) {
+                return ExitStatus.OK;
+            }
             if (cancellation != null) {
                 cancellation.end();
             }
@@ -260,6 +281,7 @@ public final class FlomCommand {
                 printGrant(lock, settings);
             }
             int status = new LockedCommandRunner(lock, settings, context, launcher, trace, mark)
+                    .reportingTo(job)
                     .run(client, words, wordsBefore);
             trace.step("disconnect");
             return status;

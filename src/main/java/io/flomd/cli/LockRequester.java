@@ -89,7 +89,7 @@ final class LockRequester {
      *
      * @throws IllegalArgumentException if the options contradict each other
      */
-    private LockRequest request() throws CommandFailure {
+    LockRequest request() throws CommandFailure {
         LockRequest request = request(settings.locks.get(0));
         for (NamedLocks.Lock lock : settings.locks.subList(1, settings.locks.size())) {
             request = request.and(request(lock));

@@ -65,10 +65,12 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     private final CommandTrace trace;
     private final String mark;
     private final long startNanos = System.nanoTime();
+    private @Nullable ScheduledRun job;
     private @Nullable ProcessTree tree;
     private @Nullable Terminator terminator;
     private @Nullable Thread message;
     private boolean hasExited;
+    private boolean isStoppedByLoss;
     private volatile boolean lossReported;
     private volatile boolean isHoldExpired;
 
@@ -94,7 +96,16 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         this.mark = mark;
     }
 
+    /** Makes the runner report the outcome of a scheduled job, unless that is null. */
+    LockedCommandRunner reportingTo(@Nullable ScheduledRun scheduled) {
+        job = scheduled;
+        return this;
+    }
+
     int run(FlomClient client, List<String> words, int wordsBefore) throws InterruptedException {
+        if (settings.defersKeep && !keepIfStartable(words.get(0))) {
+            return settings.status(ExitCase.LOST);
+        }
         ChildCommand command = ChildCommand.of(words, settings.locks, locks(), settings.underKey, mark);
         SignalForwarding signals = context.ownsProcess()
                 ? SignalForwarding.begin(settings.ignoredSignals, output, launcher)
@@ -106,8 +117,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
                     ? command.start()
                     : command.start(launcher, wordsBefore, started, settings.terminatesOnLoss());
         } catch (IOException e) {
+            report(false, ExitStatus.UNABLE_TO_EXECUTE_COMMAND);
             release(ExitStatus.UNABLE_TO_EXECUTE_COMMAND);
-            printUnable(words);
+            printUnable(words, settings, context);
             return ExitStatus.UNABLE_TO_EXECUTE_COMMAND;
         }
         started.add(process);
@@ -122,20 +134,24 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             throw e;
         }
         JobLocks.stayForServer(client);
-        signals.onTermination(new Leaving(client));
+        signals.onTermination(new Leaving(client, job));
+        report(launcher == null || !launcher.isUnable(), status);
         boolean isRecorded = release(status);
         // Print after the release, so that a full stderr pipe cannot keep the lock held.
         if (launcher != null && launcher.isUnable()) {
-            printUnable(words);
+            printUnable(words, settings, context);
         }
         return isRecorded ? status : settings.status(ExitCase.LOST);
     }
 
     /** Stops waiting for a restarting server. */
-    private record Leaving(FlomClient client) implements Runnable {
+    private record Leaving(FlomClient client, @Nullable ScheduledRun job) implements Runnable {
         @Override
         public void run() {
             JobLocks.stopStaying(client);
+            if (job != null) {
+                job.stopWaiting();
+            }
         }
     }
 
@@ -144,6 +160,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             throws InterruptedException {
         synchronized (this) {
             tree = started;
+        }
+        if (lock != null) {
+            started.waitForSurvivors(new SurvivorWait(lock, settings, output));
         }
         signals.forwardTo(started);
         if (lock != null) {
@@ -159,6 +178,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             printSurvivors();
         }
         if (terminated || hasFinishedUnprotected()) {
+            isStoppedByLoss = !isHoldExpired;
             return isHoldExpired ? ExitStatus.HOLD_EXPIRED : settings.status(ExitCase.LOST);
         }
         return status;
@@ -198,7 +218,34 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         return locks;
     }
 
-    private void printUnable(List<String> words) {
+    /** Requests the keep time if the program has appeared during the wait. Returns false if that has failed. */
+    private boolean keepIfStartable(String program) {
+        String why = "no server confirmed it";
+        try {
+            if (lock == null
+                    || ExecFailure.isCertain(program, context.environment().get("PATH"))
+                    || lock.tryKeepFor(Duration.ofMillis(settings.keepMillis))) {
+                return true;
+            }
+        } catch (FlomException e) {
+            why = String.valueOf(e.getMessage());
+        }
+        output.err("flom: --keep: " + EscapedText.of(why));
+        return false;
+    }
+
+    /**
+     * Reports the outcome of a scheduled job. The server itself records a job that was stopped for the loss of its
+     * lock.
+     */
+    private void report(boolean hasStarted, int status) {
+        if (job != null && !isStoppedByLoss) {
+            job.report(hasStarted, status);
+        }
+    }
+
+    static void printUnable(List<String> words, CommandSettings settings, CommandContext context) {
+        Output output = context.output();
         String word = words.get(0);
         String path = context.environment().getOrDefault("PATH", "/bin:/usr/bin");
         boolean isUnnamed = settings.resourceName().text().equals(CommandSettings.DEFAULT_RESOURCE);

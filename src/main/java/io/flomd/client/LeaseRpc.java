@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.resource.JobMessage;
 import io.flomd.text.EscapedText;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
@@ -134,6 +135,16 @@ record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) 
                             + "': it runs an earlier release, or its access rules deny this client the lock");
         }
         return holder.isEmpty() ? Optional.empty() : Optional.of(EscapedText.plain(holder));
+    }
+
+    LockAnswer tellJob(String secret, JobMessage job) {
+        return ask(aboutJob(settings, secret, job), limit);
+    }
+
+    static FlomMessage.LockRequest aboutJob(ClientSettings settings, String secret, JobMessage job) {
+        LeaseRequestAttributes lease = LeaseRequestAttributes.ofLease(secret, null);
+        return new FlomMessage.LockRequest(
+                settings.peerId(), job.encode(), 0, false, 1, false, 0, false, null, null, lease, null, null);
     }
 
     private LockAnswer ask(FlomMessage.LockRequest message, Duration limit) {

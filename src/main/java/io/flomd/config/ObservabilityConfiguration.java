@@ -5,6 +5,7 @@ import io.flomd.discovery.DiscoveryResponder;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.SlewingClock;
 import io.flomd.observability.BoundedLogging;
+import io.flomd.observability.JobGauges;
 import io.flomd.observability.LeaseEndMeters;
 import io.flomd.observability.LockMeters;
 import io.flomd.observability.LockServiceHealth;
@@ -50,6 +51,11 @@ class ObservabilityConfiguration {
                 LockMeters.PROMISES_REMAINING,
                 () -> engine.query(LockTable::absence).longestMicros() / MICROS);
         return new LockTableGauges(meters, engine::counts, clock, System::nanoTime);
+    }
+
+    @Bean
+    JobGauges jobGauges(Meters meters, LockEngine engine, SlewingClock clock, LockServiceHealth health) {
+        return new JobGauges(meters, engine, clock, () -> health.status().isReady());
     }
 
     @Bean

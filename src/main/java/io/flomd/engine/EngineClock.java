@@ -17,4 +17,9 @@ public interface EngineClock {
     default long monotonicMicros() {
         return System.nanoTime() / 1_000;
     }
+
+    /** The host's time of day, in milliseconds since the epoch. It jumps whenever the host's clock is set. */
+    default long wallMillis() {
+        return nowMicros() / 1_000;
+    }
 }

@@ -1,5 +1,6 @@
 package io.flomd.engine;
 
+import io.flomd.resource.JobMessage;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LockTimes;
@@ -30,6 +31,9 @@ public interface LeaseHandle extends AutoCloseable {
 
     /** Releases a lock or withdraws its request; see {@link io.flomd.table.model.LeaseCommand.Release}. */
     void release(long number, boolean rollback);
+
+    /** See {@link io.flomd.table.model.LeaseCommand.TellJob}. */
+    void tellJob(JobMessage message, long wallMillis);
 
     void end();
 

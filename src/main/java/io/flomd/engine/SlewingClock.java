@@ -81,6 +81,11 @@ public class SlewingClock implements EngineClock {
     }
 
     @Override
+    public long wallMillis() {
+        return wall.wallMillis();
+    }
+
+    @Override
     public long monotonicMicros() {
         return (monotonic.getAsLong() - startNanos) / 1_000;
     }

@@ -23,6 +23,26 @@ public enum LockMeters implements MeterDocumentation {
     OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0 if there is none"),
     OLDEST_HOLDER(
             "flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 if there is none (sampled)"),
+    JOBS("flom.jobs", GAUGE, "Scheduled jobs whose runs the lock table remembers"),
+    JOB_LAST_SUCCESS(
+            "flom.job.last.success",
+            GAUGE,
+            "seconds",
+            "Unix time at which the job last succeeded, or 0 if it never has",
+            Tag.RESOURCE),
+    JOB_LAST_DURATION(
+            "flom.job.last.duration",
+            GAUGE,
+            "seconds",
+            "Duration of the job's last finished attempt, or 0 if there is none",
+            Tag.RESOURCE),
+    JOB_FAILED(
+            "flom.job.failed",
+            GAUGE,
+            "1 if the job's last run failed, was lost or could not be started, and no retry is running",
+            Tag.RESOURCE),
+    JOB_OVERDUE("flom.job.overdue", GAUGE, "1 if the job has not succeeded within its overdue time", Tag.RESOURCE),
+    JOB_RUNNING("flom.job.running", GAUGE, "1 while the job runs", Tag.RESOURCE),
     LONGEST_QUEUE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(
             "flom.resource.holders",
@@ -99,7 +119,10 @@ public enum LockMeters implements MeterDocumentation {
             "HTTP requests refused because of an unknown Host header, a cross-site origin, or a wrong or insufficient token",
             Tag.REASON),
     OPERATOR_CHANGES(
-            "flom.operator.changes", COUNTER, "Operator actions on locks, sessions, servers and the cluster", Tag.WHAT),
+            "flom.operator.changes",
+            COUNTER,
+            "Operator actions on locks, sessions, jobs, servers and the cluster",
+            Tag.WHAT),
     EVENT_STREAMS("flom.event.streams", GAUGE, "Open event streams"),
     EVENT_STREAMS_LOST("flom.event.streams.lost", COUNTER, "Event streams closed because the reader was too slow"),
     DRAINING("flom.draining", GAUGE, "seconds", "Duration of the current drain, or 0 if the server is not draining"),

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Map;
@@ -100,5 +101,13 @@ public final class Meters {
         AtomicLong number = new AtomicLong();
         gauge(meter, number::get, tagValues);
         return number;
+    }
+
+    /** Returns a gauge whose series come and go. */
+    MultiGauge multiGauge(LockMeters meter) {
+        return MultiGauge.builder(meter.getName())
+                .description(meter.description())
+                .baseUnit(meter.getBaseUnit())
+                .register(registry);
     }
 }

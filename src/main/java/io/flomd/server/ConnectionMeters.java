@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Counts connections and the errors of their clients. Thread-safe. */
 public final class ConnectionMeters implements ServerListener {
     private static final String UNANSWERED_REQUESTS = "max-unanswered-requests";
+    private static final String JOBS = "max-jobs";
     private static final String REQUESTS_OF_SOURCE = "max-requests-per-source-per-second";
 
     /**
@@ -50,6 +51,7 @@ public final class ConnectionMeters implements ServerListener {
         LIMITS.values().forEach(meters::registerLimit);
         meters.registerLimit(UNANSWERED_REQUESTS);
         meters.registerLimit(REQUESTS_OF_SOURCE);
+        meters.registerLimit(JOBS);
         shutdowns(true);
         shutdowns(false);
         gauge("tcp");
@@ -104,6 +106,11 @@ public final class ConnectionMeters implements ServerListener {
     @Override
     public void onSourcePaused() {
         meters.limitReached(REQUESTS_OF_SOURCE);
+    }
+
+    @Override
+    public void onTooManyJobs() {
+        meters.limitReached(JOBS);
     }
 
     @Override

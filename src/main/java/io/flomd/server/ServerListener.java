@@ -86,6 +86,9 @@ public interface ServerListener {
     /** Called when a client's next message is delayed because its address has reached the rate limit. */
     default void onSourcePaused() {}
 
+    /** Called when a new scheduled job is refused because the lock table has no room for its records. */
+    default void onTooManyJobs() {}
+
     default void onLost(Loss why) {}
 
     default void onShutdownMessage(boolean allowed) {}

@@ -94,6 +94,25 @@ public @interface Locked {
      */
     String keepFor() default "";
 
+    /**
+     * Runs the method once in each calendar period, on all instances together, and records the outcome. The value is a
+     * {@linkplain io.flomd.client.OncePer#period period} such as {@code day}, in the zone of the method's
+     * {@code Scheduled} annotation or else of the JVM.
+     *
+     * <p>The method is skipped if the period's run has succeeded. Unless {@link #waitFor} is set, it is also skipped if
+     * the lock is busy. The caller gets a {@link io.flomd.client.JobFailedException} if the run has failed and may not
+     * be repeated, or if an earlier run has not ended.
+     */
+    String oncePer() default "";
+
+    /** How often later calls may repeat a run of {@link #oncePer} that has failed or was lost. */
+    int retries() default 0;
+
+    /**
+     * How long after its last success a job with {@link #oncePer} is overdue. The default is one and a half periods.
+     */
+    String overdueAfter() default "";
+
     /** The priority of a waiting call, from 0 to 9. Calls with a higher priority get the lock first. */
     int priority() default 0;
 

@@ -6,6 +6,7 @@ import io.flomd.client.ThreadHold;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,15 +73,19 @@ final class LockedInterceptor implements MethodInterceptor {
         }
         ObservedClient client = client(locked);
         LockRequest request = locked.request(target, call.getArguments());
-        ThreadLocks.Call running = begin(client, locked, request);
+        ScheduledCall job = locked.once == null ? null : new ScheduledCall(client.client, request, locked.once);
+        ThreadLocks.Call running = job == null || await(job::isDue, request) ? begin(client, locked, request) : null;
         if (running == null) {
             return locked.skipped();
         }
         Object result = null;
         boolean hasReturned = false;
         try (running) {
+            if (job != null && !await(job::begin, request)) {
+                return locked.skipped();
+            }
             try {
-                result = awaitEnd(call.proceed());
+                result = job == null ? awaitEnd(call.proceed()) : proceedAndRecord(call, job, running);
             } finally {
                 running.onReturn(activeTransactions());
             }
@@ -103,11 +108,30 @@ final class LockedInterceptor implements MethodInterceptor {
         return result;
     }
 
+    private static @Nullable Object proceedAndRecord(MethodInvocation call, ScheduledCall job, ThreadLocks.Call running)
+            throws Throwable {
+        Object result;
+        try {
+            result = awaitEnd(call.proceed());
+        } catch (Throwable failure) {
+            job.onFailure(running);
+            throw failure;
+        }
+        job.onReturn(running, result);
+        return result;
+    }
+
+    private interface Wait<T> {
+        T run() throws InterruptedException;
+    }
+
     /** Obtains the locks and registers the call. Returns null if the method must be skipped. */
     private static ThreadLocks.@Nullable Call begin(ObservedClient client, LockedMethod locked, LockRequest request) {
         ThreadLocks thread = ThreadLocks.ofThread();
         List<ThreadLocks.Transaction> callerTransactions = activeTransactions();
-        List<ThreadHold> locks = select(new LockSelection(thread, client, locked, request), request);
+        LockSelection selection = new LockSelection(thread, client, locked, request);
+        List<ThreadHold> locks =
+                await(() -> Optional.ofNullable(selection.select()), request).orElse(null);
         return locks == null ? null : thread.begin(client.client, request, locks, locked.onLost, callerTransactions);
     }
 
@@ -126,14 +150,14 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     /**
-     * Obtains the locks of the call. Returns null if the method must be skipped.
+     * Runs a step that waits for a lock or a server.
      *
      * @throws CancellationException if the thread is interrupted, because most methods do not declare
      *     {@link InterruptedException}
      */
-    private static @Nullable List<ThreadHold> select(LockSelection selection, LockRequest request) {
+    private static <T> T await(Wait<T> step, LockRequest request) {
         try {
-            return selection.select();
+            return step.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             CancellationException cancelled =

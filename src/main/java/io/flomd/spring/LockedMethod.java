@@ -1,6 +1,8 @@
 package io.flomd.spring;
 
+import io.flomd.client.JobCall;
 import io.flomd.client.LockRequest;
+import io.flomd.client.OncePer;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TextName;
 import java.lang.reflect.AnnotatedElement;
@@ -33,7 +35,9 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /** The parsed and validated {@link Locked} annotation of one method. */
 final class LockedMethod {
@@ -86,6 +90,10 @@ final class LockedMethod {
     final String client;
     final Locked.OnBusy onBusy;
     final Locked.OnLost onLost;
+
+    /** Null if the method runs at every call. */
+    final @Nullable OncePer once;
+
     private final ConfigurableBeanFactory beans;
     private final Method method;
     private final List<LockedName> names = new ArrayList<>();
@@ -106,11 +114,13 @@ final class LockedMethod {
         this.method = method;
         this.locked = locked;
         this.client = resolve(locked.client());
-        this.onBusy = locked.onBusy();
+
         this.onLost = locked.onLost();
         this.isRetried = RetryGuard.isRetried(method) || RetryGuard.isRetried(method.getDeclaringClass());
         try {
             Duration given = duration("waitFor", locked.waitFor());
+            this.once = readOnce();
+            this.onBusy = once != null && given == null ? Locked.OnBusy.SKIP : locked.onBusy();
             this.wait = given != null ? given : onBusy == Locked.OnBusy.SKIP ? Duration.ZERO : DEFAULT_WAIT;
             this.hold = duration("holdFor", locked.holdFor());
             this.keep = duration("keepFor", locked.keepFor());
@@ -124,7 +134,10 @@ final class LockedMethod {
             }
             LockRequest sample = request(resources);
             if (keep != null) {
-                sample.keepFor(keep);
+                sample = sample.keepFor(keep);
+            }
+            if (once != null) {
+                JobCall.requireSuitable(sample);
             }
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("@Locked on " + method + ": " + e.getMessage(), e);
@@ -145,6 +158,32 @@ final class LockedMethod {
         }
         names.add(name);
         resources.add(constant == null ? TextName.of("any name " + names.size()) : constant);
+    }
+
+    private @Nullable OncePer readOnce() {
+        String period = resolve(locked.oncePer());
+        Duration overdue = duration("overdueAfter", locked.overdueAfter());
+        if (period.isEmpty()) {
+            if (locked.retries() != 0 || overdue != null) {
+                throw new IllegalArgumentException("retries and overdueAfter require oncePer");
+            }
+            return null;
+        } else if (isRetried && locked.retries() == 0) {
+            throw new IllegalArgumentException(
+                    "each retry of the method is another attempt at its run, so oncePer requires retries");
+        }
+        OncePer read = OncePer.period(period).withRetries(locked.retries());
+        List<String> zones = AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class).stream()
+                .map(schedule -> resolve(schedule.zone()))
+                .distinct()
+                .toList();
+        if (zones.size() > 1) {
+            throw new IllegalArgumentException(
+                    "oncePer needs one calendar, but the method is scheduled in the zones " + zones);
+        } else if (!zones.isEmpty() && !zones.get(0).isEmpty()) {
+            read = read.inZone(StringUtils.parseTimeZoneString(zones.get(0)).toZoneId());
+        }
+        return overdue == null ? read : read.overdueAfter(overdue);
     }
 
     /** Rejects methods that a proxy cannot intercept. */
@@ -202,8 +241,9 @@ final class LockedMethod {
     }
 
     private void checkResult(Class<?> type) {
-        if (onBusy == Locked.OnBusy.SKIP && type.isPrimitive() && type != void.class) {
-            throw new IllegalArgumentException("onBusy = SKIP may return null, so the return type cannot be " + type);
+        if ((once != null || onBusy == Locked.OnBusy.SKIP) && type.isPrimitive() && type != void.class) {
+            throw new IllegalArgumentException((once == null ? "onBusy = SKIP" : "oncePer")
+                    + " may return null, so the return type cannot be " + type);
         } else if (isSuspending()) {
             throw new IllegalArgumentException(
                     "a suspend function returns before its work is done, so the lock would be released too early; lock a function that calls it in runBlocking");

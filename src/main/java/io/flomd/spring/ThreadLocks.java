@@ -110,6 +110,10 @@ final class ThreadLocks {
             return methodTransactions.stream().anyMatch(transaction -> transaction.isCommitted);
         }
 
+        boolean runsInCallerTransaction() {
+            return !hasCommittedWholly() && methodTransactions.stream().anyMatch(callerTransactions::contains);
+        }
+
         /** Holds a further lock until this call returns. */
         void adopt(ThreadHold lock) {
             lock.enter(lock.request().mode());

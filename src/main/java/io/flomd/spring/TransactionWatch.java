@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -73,6 +74,21 @@ final class TransactionWatch implements TransactionSynchronization {
             return Optional.empty();
         }
         return Optional.of(current == null ? ThreadLocks::requireHeldByCalls : current.transaction::requireHeld);
+    }
+
+    /** Tells the action whether the current transaction has committed, before its locks are released. */
+    static void beforeRelease(Consumer<Boolean> action) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public int getOrder() {
+                return LOWEST_PRECEDENCE - 1;
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                action.accept(status == STATUS_COMMITTED);
+            }
+        });
     }
 
     private static Collection<Object> boundResources() {

@@ -167,6 +167,13 @@ final class CommandApplier implements LockCommand.Handler {
     }
 
     @Override
+    public void onForgetJob(LockCommand.ForgetJob command) {
+        if (begin(command, state.level >= LockTable.LEVEL_6)) {
+            table.jobs.forget(command.job());
+        }
+    }
+
+    @Override
     public void onRevokeLock(LockCommand.RevokeLock command) {
         Session session = table.sessions.get(command.session());
         if (session != null && begin(command, session.hasRequest(command.resource(), command.request()))) {

@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.resource.JobMessage;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
@@ -75,6 +76,9 @@ public final class CommandCodec {
     private static final int END_PROMISE = 38;
     private static final int RESUME = 39;
 
+    private static final int TELL_JOB = 42;
+    private static final int FORGET_JOB = 43;
+
     private CommandCodec() {}
 
     public static byte[] write(LockCommand command) {
@@ -144,6 +148,10 @@ public final class CommandCodec {
                         in.readId(), in.readName(), in.readLong(), readTime(in, time), in.readText());
             case END_DEADLOCK ->
                 new LockCommand.EndDeadlock(in.readId(), in.readName(), in.readLong(), readTime(in, time));
+            case TELL_JOB ->
+                new LeaseCommand.TellJob(
+                        in.readKey(), readTime(in, time), in.readLong(), JobMessage.decode(in.readText()));
+            case FORGET_JOB -> new LockCommand.ForgetJob(in.readName(), readTime(in, time));
             case OF_TASK -> readWithTask(in, time);
             case WITH_OPTIONS -> readWithOptions(in, time);
             case COMPOUND -> readWithParts(in, time);
@@ -330,6 +338,22 @@ public final class CommandCodec {
             out.writeLong(command.request());
             out.writeLong(command.nowMicros());
             out.writeText(command.reason());
+        }
+
+        @Override
+        public void onForgetJob(LockCommand.ForgetJob command) {
+            begin(FORGET_JOB);
+            out.writeName(command.job());
+            out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public SnapshotWriter onTellJob(LeaseCommand.TellJob command) {
+            begin(TELL_JOB, command.key());
+            out.writeLong(command.nowMicros());
+            out.writeLong(command.wallMillis());
+            out.writeText(command.message().encode());
+            return out;
         }
 
         @Override

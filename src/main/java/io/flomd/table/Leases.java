@@ -286,6 +286,18 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     @Override
+    public LockEffect.LeaseReply onTellJob(LeaseCommand.TellJob command) {
+        if (table.state.level >= LockTable.LEVEL_6) {
+            table.jobs.apply(command);
+        }
+        Lease lease = find(command.key());
+        return lease == null
+                ? views.noLease(command.key(), 0)
+                : new LockEffect.LeaseReply(
+                        lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
+    }
+
+    @Override
     public LockEffect.LeaseReply onEnd(LeaseCommand.End command) {
         Lease lease = find(command.key());
         if (lease != null) {

@@ -162,6 +162,7 @@ public final class LockTable {
     final CompoundRequests compounds = new CompoundRequests(this);
     final ProvisionalLocks provisionalLocks = new ProvisionalLocks(this);
     final Families families = new Families(this);
+    final Jobs jobs = new Jobs(this);
     final Groups groups = new Groups(this);
     final Downgrades downgrades = new Downgrades(this);
 
@@ -232,6 +233,7 @@ public final class LockTable {
             work += compounds.advanceNext();
             runFollowUps();
         }
+        jobs.onEffects(context.effects());
         return context.effects();
     }
 
@@ -338,6 +340,10 @@ public final class LockTable {
 
     public boolean hasSettings(LockLimits limits, TableZone zone) {
         return state.limits.equals(limits) && state.zone.equals(zone);
+    }
+
+    public Jobs jobs() {
+        return jobs;
     }
 
     public TableZone zone() {

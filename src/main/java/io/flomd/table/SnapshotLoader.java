@@ -166,6 +166,8 @@ final class SnapshotLoader {
             case TableSnapshot.LEASE_ATTACHMENT -> readLeaseAttachment(in);
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
+            case TableSnapshot.JOB -> table.jobs.put(JobRecords.read(in));
+            case TableSnapshot.JOB_WAITER -> JobRecords.readPlace(table, lastSession(in, "waiter"), in);
             case TableSnapshot.END -> readEnd(in);
             default -> throw in.damaged("unknown record kind " + kind);
         }
@@ -191,6 +193,7 @@ final class SnapshotLoader {
                     TableSnapshot.END_REASON,
                     TableSnapshot.COMPOUND,
                     TableSnapshot.COMPOUND_TIMES,
+                    TableSnapshot.JOB_WAITER,
                     TableSnapshot.ATTACHMENT -> 1;
             case TableSnapshot.HOLDER, TableSnapshot.ELEMENTS, TableSnapshot.WAITER, TableSnapshot.LEASE_REQUEST -> 2;
             default -> 3;

@@ -203,6 +203,7 @@ public final class TableExcerpt {
                     session -> Objects.requireNonNull(sessions.get(session)),
                     families.values(),
                     waits.values(),
+                    List.of(),
                     Map.of());
         }
     }

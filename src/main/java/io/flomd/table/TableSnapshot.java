@@ -3,6 +3,7 @@ package io.flomd.table;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
 import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.SessionId;
 import java.util.Collection;
@@ -78,6 +79,12 @@ final class TableSnapshot implements Iterator<byte[]> {
     /** The promise to the preceding session. From table level 6 on. */
     static final int PROMISE = 25;
 
+    /** Record with the history of a scheduled job. From table level 6 on. */
+    static final int JOB = 27;
+
+    /** Record with the run for which the preceding lease waits. From table level 6 on. */
+    static final int JOB_WAITER = 28;
+
     /** Target size of a segment in bytes. A segment ends after the record that brings it to this size or beyond. */
     private static final int SEGMENT_BYTES = 64 * 1024;
 
@@ -96,6 +103,7 @@ final class TableSnapshot implements Iterator<byte[]> {
     private final Iterator<Families.Family> families;
     private final Iterator<Resource> claims;
     private final Iterator<CreationWait> waits;
+    private final Iterator<JobHistory> jobs;
     private final Iterator<Map.Entry<LeaseKey, Long>> endedLeases;
     private long number;
     private boolean ended;
@@ -112,6 +120,7 @@ final class TableSnapshot implements Iterator<byte[]> {
             Function<Session, Collection<Attachment>> attachments,
             Collection<Families.Family> families,
             Collection<CreationWait> waits,
+            Collection<JobHistory> jobs,
             Map<LeaseKey, Long> endedLeases) {}
 
     TableSnapshot(LockTable table) {
@@ -123,6 +132,7 @@ final class TableSnapshot implements Iterator<byte[]> {
                         session -> session.attachments().values(),
                         table.families.all(),
                         table.creationWaits.all(),
+                        table.jobs.all(),
                         table.leases.ended()));
     }
 
@@ -135,6 +145,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         this.claims = contents.resources.iterator();
         this.families = contents.families.iterator();
         this.waits = contents.waits.iterator();
+        this.jobs = contents.jobs.iterator();
         this.endedLeases = contents.endedLeases.entrySet().iterator();
     }
 
@@ -204,6 +215,8 @@ final class TableSnapshot implements Iterator<byte[]> {
         } else if (families.hasNext()) {
             out.writeByte(FAMILY);
             CompoundRecords.write(families.next(), out);
+        } else if (jobs.hasNext()) {
+            JobRecords.write(jobs.next(), out);
         } else if (endedLeases.hasNext()) {
             Map.Entry<LeaseKey, Long> ending = endedLeases.next();
             out.writeByte(ENDED_LEASE);
@@ -271,6 +284,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeLong(lease.order);
         out.writeLong(lease.deadlineMicros());
         lease.ended.write(out);
+        JobRecords.writePlace(table.jobs.waiters.of(lease.session.id), out);
         if (lease.connection.number() != 0) {
             out.writeByte(LEASE_ATTACHMENT);
             out.writeLong(lease.connection.number());

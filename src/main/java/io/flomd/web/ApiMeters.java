@@ -17,6 +17,7 @@ public final class ApiMeters implements Consumer<HttpEvent> {
         count(HttpEvent.CHANGED_SESSION, meters, LockMeters.OPERATOR_CHANGES, "session");
         count(HttpEvent.CHANGED_SERVER, meters, LockMeters.OPERATOR_CHANGES, "server");
         count(HttpEvent.CHANGED_CLUSTER, meters, LockMeters.OPERATOR_CHANGES, "cluster");
+        count(HttpEvent.CHANGED_JOB, meters, LockMeters.OPERATOR_CHANGES, "job");
         count(HttpEvent.UNKNOWN_HOST, meters, LockMeters.HTTP_REFUSED, "unknown-host");
         count(HttpEvent.CROSS_SITE, meters, LockMeters.HTTP_REFUSED, "cross-site");
         count(HttpEvent.WRONG_TOKEN, meters, LockMeters.HTTP_REFUSED, "wrong-token");

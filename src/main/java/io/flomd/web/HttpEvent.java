@@ -6,6 +6,7 @@ public enum HttpEvent {
     CHANGED_SESSION,
     CHANGED_SERVER,
     CHANGED_CLUSTER,
+    CHANGED_JOB,
 
     UNKNOWN_HOST,
     CROSS_SITE,

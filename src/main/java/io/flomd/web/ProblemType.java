@@ -16,11 +16,13 @@ public enum ProblemType {
     NO_SUCH_RESOURCE(HttpStatus.NOT_FOUND, "The resource does not exist and has not existed in the last hour"),
     NO_SUCH_LOCK(HttpStatus.NOT_FOUND, "No client holds the lock"),
     NO_SUCH_SESSION(HttpStatus.NOT_FOUND, "The session is not open, or has no locks"),
+    NO_SUCH_JOB(HttpStatus.NOT_FOUND, "The server has no record of the job"),
     NO_CLUSTER(HttpStatus.NOT_FOUND, "The server is not part of a cluster"),
     NO_SUCH_LEASE(HttpStatus.NOT_FOUND, "There is no lease with this secret"),
     METHOD(HttpStatus.METHOD_NOT_ALLOWED, "The endpoint does not support the method"),
     NOT_CHANGED(HttpStatus.CONFLICT, "The cluster refused the change"),
     BUSY(HttpStatus.CONFLICT, "The lock was not granted; a new request needs a new number"),
+    JOB_RUNNING(HttpStatus.CONFLICT, "The job is running"),
     OTHER_REQUEST(HttpStatus.CONFLICT, "This request number was used for another lock"),
     LEASE_OVER(HttpStatus.GONE, "The lease has ended, and its locks are lost; a new lease needs a new secret"),
     REQUEST_OVER(

@@ -36,6 +36,9 @@ record OrdinaryRollout(int pods, int drainScrapes) {
             flom_waiters_oldest_seconds 5
             flom_holders_oldest_seconds 300
             flom_waiters_longest_line 1
+            flom_job_failed{resource="/nightly"} 0
+            flom_job_overdue{resource="/nightly"} 0
+            flom_holds_lost_total 0
             flom_connections_lost_total{reason="reset"} 0
             flom_leases_ended_total{reason="vanished"} 0
             flom_protocol_errors_total 0

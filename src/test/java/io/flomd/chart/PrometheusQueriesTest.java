@@ -3,6 +3,7 @@ package io.flomd.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.CommandRun;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import io.flomd.server.TestClient;
@@ -87,6 +88,9 @@ class PrometheusQueriesTest {
                     TestClient waiter = new TestClient(address)) {
                 assertThat(holder.lock("backup")).contains("rc=\"0\"");
                 waiter.send(TestClient.lockMessage("backup", 5, true));
+                assertThat(CommandRun.at(server.port(), "-r", "/nightly", "--once-per=day", "--", "true")
+                                .exitStatus())
+                        .isZero();
                 System.gc();
                 // Metrics are updated after the response is sent, so wait for them.
                 await().atMost(Duration.ofMinutes(1))

@@ -15,11 +15,15 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobPeriod;
 import io.flomd.tls.TlsFiles;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +137,31 @@ final class OptionProbes {
         add(UNDER, "=" + key + " -r/reserved/{n}", Scene.FREE, requests(Pattern.quote(key)));
     }
 
+    /** Matches a run in which the server has recorded the outcome of such a job. */
+    private static Predicate<Seen> reportsJob(Predicate<JobMessage> matches) {
+        return seen -> seen.wire().contains("state=job-recorded")
+                && Pattern.compile("name=([A-Za-z0-9+/=]+)")
+                        .matcher(seen.wire())
+                        .results()
+                        .map(name -> new String(Base64.getDecoder().decode(name.group(1)), StandardCharsets.ISO_8859_1))
+                        .filter(name -> name.startsWith(JobMessage.PREFIX))
+                        .map(JobMessage::decode)
+                        .anyMatch(matches);
+    }
+
     private void commandOptions() {
+        add(
+                Options.ONCE_PER,
+                "=day",
+                Scene.FREE,
+                reportsJob(job -> JobPeriod.parse("day").equals(job.period())));
+        add(
+                Options.RUN_ID,
+                "=seven",
+                Scene.FREE,
+                reportsJob(job -> job.run().name().equals("seven")));
+        add(Options.RETRIES, "=7 --once-per=day", Scene.FREE, reportsJob(job -> job.retries() == 7));
+        add(Options.OVERDUE_AFTER, "=7s --once-per=day", Scene.FREE, reportsJob(job -> job.overdueMillis() == 7_000));
         add(HOLD, "=2h", Scene.FREE, requests("hold=72"));
         add(
                 KEEP,
@@ -172,6 +200,7 @@ final class OptionProbes {
         add(MINE, " --show", Scene.FREE, http("?process="));
         add(WATCH, " --show", Scene.FREE, prints("\u001b[H"));
         add(RELEASE, "=17 --reason=why", Scene.FREE, http("DELETE /api/v1/locks/17"));
+        add(Options.FORGET, "=old --reason=why", Scene.FREE, http("DELETE /api/v1/jobs/old"));
         add(CONSOLE, "", Scene.FREE, prints("/#token="));
         add(QUIESCE_EXIT, "", Scene.NO_SERVER, prints("quiesce shutdown"));
         add(IMMEDIATE_EXIT, "", Scene.NO_SERVER, prints("immediate shutdown"));

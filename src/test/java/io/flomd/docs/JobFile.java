@@ -81,6 +81,7 @@ final class JobFile {
                 if (key.equals("command") && value instanceof List<?> words) {
                     commands.add(words.stream()
                             .map(String::valueOf)
+                            .map(word -> expand(word, map.get("env")))
                             .map(JobFile::quoted)
                             .collect(Collectors.joining(" ")));
                 } else if (key.equals("script")) {
@@ -107,5 +108,14 @@ final class JobFile {
 
     private static String quoted(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    /** Replaces the references to a container's declared variables with a sample value, as Kubernetes would. */
+    private static String expand(String word, Object variables) {
+        String expanded = word;
+        for (Object variable : variables instanceof List<?> list ? list : List.of()) {
+            expanded = expanded.replace("$(" + ((Map<?, ?>) variable).get("name") + ")", "sample");
+        }
+        return expanded;
     }
 }

@@ -3,6 +3,7 @@ package io.flomd.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.CommandRun;
 import io.flomd.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,6 +47,9 @@ class OldServerCompatibilityIT {
                     .atMost(START_LIMIT)
                     .until(() -> !server.isAlive() || isListening(port));
             assertThat(server.isAlive()).as(server::text).isTrue();
+            CommandRun job = CommandRun.at(port, "-r", "/nightly", "--once-per=day", "true");
+            assertThat(job.exitStatus()).isEqualTo(99);
+            assertThat(job.err()).containsAnyOf("requires flomd 1.2.0", "leases");
             // The file lists each program, followed by its output with the library of that release.
             for (String recorded : Files.readString(RELEASES.resolve(release).resolve("programs.txt"))
                     .split("(?m)^# ")) {

@@ -28,7 +28,7 @@ public class MetricsPageTest {
             * The `flom_cluster_` metrics exist only in a cluster.
             * Each histogram has `_bucket`, `_count` and `_sum` series, and a `_max` gauge with the largest recent value.
             * Metrics marked *sampled* are computed by scanning the lock table. Each scrape starts a new scan, but returns the results of the previous scan.
-            * Resource names appear as labels only if you list them in `flom.metrics.resources`.
+            * The names of [scheduled jobs](jobs.md#alerts) appear as labels. Other resource names do so only if you list them in `flom.metrics.resources`.
 
             | Metric | Type | Labels | Description |
             |---|---|---|---|

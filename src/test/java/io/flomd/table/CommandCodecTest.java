@@ -3,6 +3,7 @@ package io.flomd.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.resource.JobMessage;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireOptions;
@@ -106,6 +107,9 @@ class CommandCodecTest {
                 new LeaseCommand.Acquire(
                         LEASE, 1, 17, new AcquireRequest(NAME, LockMode.EX, 0, false, false, 0), LockTimes.NONE),
                 new LeaseCommand.Release(LEASE, 1, 18, true),
+                new LeaseCommand.TellJob(
+                        LEASE, 18, 7, JobMessage.decode("!END day@23:00 1440 2880  5 6 2 9 3 /nightly")),
+                new LockCommand.ForgetJob(ResourceName.of("/nightly"), 18),
                 new LeaseCommand.End(LEASE, 19),
                 new LeaseCommand.Attach(LEASE, 3, 20),
                 new LeaseCommand.Abandon(LEASE, 3, 20, 7),

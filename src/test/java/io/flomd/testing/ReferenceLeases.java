@@ -238,6 +238,11 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     @Override
+    public @Nullable Void onTellJob(LeaseCommand.TellJob command) {
+        throw new UnsupportedOperationException("jobs change no lock, so the model leaves them to JobsTest");
+    }
+
+    @Override
     public @Nullable Void onEnd(LeaseCommand.End command) {
         ReferenceLease lease = renewed(command.key(), 0);
         if (lease != null) {

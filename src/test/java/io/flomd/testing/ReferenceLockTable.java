@@ -158,6 +158,11 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     }
 
     @Override
+    public void onForgetJob(LockCommand.ForgetJob command) {
+        throw new UnsupportedOperationException("jobs change no lock, so the model leaves them to JobsTest");
+    }
+
+    @Override
     public void onRevokeLock(LockCommand.RevokeLock command) {
         ReferenceCompound whole = state.compounds.find(command.session(), command.request());
         if (whole != null && whole.isIncomplete()) {

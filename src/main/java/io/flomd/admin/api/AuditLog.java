@@ -84,6 +84,11 @@ record AuditLog(
                         reason);
     }
 
+    void forgetsJob(Caller caller, ResourceName job, String reason) {
+        listener.accept(HttpEvent.CHANGED_JOB);
+        logStart(caller, "is removing the records of job " + job.text(), reason);
+    }
+
     void drained(Caller caller, String reason) {
         logStart(caller, "is draining this server", reason);
         note(HttpEvent.CHANGED_SERVER, "draining", caller.signedReason(reason));

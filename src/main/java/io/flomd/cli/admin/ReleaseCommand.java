@@ -33,13 +33,7 @@ public record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) 
         }
         String path = "/api/v1/locks/" + HttpCall.encode(token(String.valueOf(line.text(Options.RELEASE))));
         ServiceHttp.Answer answer = http.asOperator("DELETE", path + "?reason=" + HttpCall.encode(reason));
-        if (!answer.response().isOk()) {
-            Problem problem = answer.response().problem();
-            throw answer.isRefused() && !problem.type().endsWith(NO_CHANGES)
-                    ? answer.refusal()
-                    : CommandFailure.error(
-                            "flom: HTTP status " + answer.status() + ": " + EscapedText.of(problem.detail()));
-        }
+        requireChanged(answer);
         String text = answer.text();
         if (line.has(Options.JSON) || output.terminalWidth() == 0) {
             output.out(text);
@@ -81,5 +75,16 @@ public record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) 
                             .collect(Collectors.joining(", ")));
         }
         return holders.get(0).token();
+    }
+
+    /** Throws the matching failure if the service has refused an operator's change. */
+    static void requireChanged(ServiceHttp.Answer answer) throws CommandFailure {
+        if (!answer.response().isOk()) {
+            Problem problem = answer.response().problem();
+            throw answer.isRefused() && !problem.type().endsWith(NO_CHANGES)
+                    ? answer.refusal()
+                    : CommandFailure.error(
+                            "flom: HTTP status " + answer.status() + ": " + EscapedText.of(problem.detail()));
+        }
     }
 }

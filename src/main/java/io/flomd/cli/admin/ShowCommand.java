@@ -22,7 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code flom --show}: lists holders and waiters.
+ * {@code flom --show}: lists holders and waiters, and the recent runs of a scheduled job.
  *
  * @param name the resource to show; null for all
  * @param process prefix of the processes whose locks are shown; empty for all
@@ -34,6 +34,7 @@ public record ShowCommand(
         @Nullable String name,
         String process) {
     private static final int NO_SUCH_RESOURCE = 1;
+    private static final String NO_LOCKS = "{\"resources\":[],\"awaitingCreation\":[]}";
     private static final int WATCH_MILLIS = 2_000;
     /** Moves the cursor to the top left and clears the terminal. */
     private static final String CLEAR = "\u001b[H\u001b[J";
@@ -66,27 +67,39 @@ public record ShowCommand(
         boolean isTable = width > 0 && !isJson;
         ServiceHttp.Answer answer = http.locks(name, process, isJson || isTable ? ServiceHttp.JSON : "text/plain");
         Map<ExitCase, Integer> statuses = settings.statuses;
-        if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND && name != null) {
+        boolean isUnused = answer.status() == HttpURLConnection.HTTP_NOT_FOUND;
+        JobView job = name != null && (isUnused || answer.response().isOk()) ? JobView.find(http, name) : null;
+        if (job != null && !isJson) {
+            job.lines(width).forEach(context.output()::out);
+        }
+        if (isUnused && job != null) {
+            context.output().out(isJson ? job.addTo(NO_LOCKS) : "The lock is free.");
+            return settings.status(ExitCase.FREE);
+        } else if (isUnused && name != null) {
             if (!statuses.containsKey(ExitCase.FREE)) {
                 context.output().err("flom: " + http.explainUnused(name));
             }
             context.output().err("Resource '" + EscapedText.of(name) + "' does not exist");
             return statuses.getOrDefault(ExitCase.FREE, NO_SUCH_RESOURCE);
         }
+        if (job != null && !isJson) {
+            context.output().out("");
+        }
         if (isTable) {
             TerminalViews.listing(answer.listing(), width).forEach(context.output()::out);
         } else {
-            copy(answer);
+            copy(answer, isJson ? job : null);
         }
         return name == null || statuses.isEmpty() ? ExitStatus.OK : status(http.listing(name, process));
     }
 
     /** Prints each line as it arrives, because the listing may be long. */
-    private void copy(ServiceHttp.Answer answer) throws CommandFailure {
+    private void copy(ServiceHttp.Answer answer, @Nullable JobView addedJob) throws CommandFailure {
         Output output = context.output();
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(answer.requireOk().body(), StandardCharsets.UTF_8))) {
             String line = lines.readLine();
+            line = line == null || addedJob == null ? line : addedJob.addTo(line);
             while (line != null && !output.hasLostOutput()) {
                 output.out(line);
                 line = lines.readLine();

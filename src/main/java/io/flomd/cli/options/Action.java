@@ -11,6 +11,7 @@ public enum Action {
     EXTEND,
     RELEASE_KEY,
     RELEASE,
+    FORGET,
     SHOW,
     CONSOLE,
     QUIESCE_EXIT,

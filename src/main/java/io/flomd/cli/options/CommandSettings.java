@@ -8,6 +8,7 @@ import io.flomd.cli.terminal.Termination;
 import io.flomd.cli.terminal.Termination.KillMode;
 import io.flomd.client.ClientTls;
 import io.flomd.client.ClientToken;
+import io.flomd.client.OncePer;
 import io.flomd.client.ServerAddress;
 import io.flomd.flomconf.FlomConfKey;
 import io.flomd.resource.LockMode;
@@ -153,10 +154,17 @@ public final class CommandSettings {
     public long keepMillis;
 
     public KeepIf keepIf = KeepIf.ALWAYS;
+
+    /** Whether the keep time is requested only after the grant, because its program was missing. */
+    public boolean defersKeep;
+
     /** Maximum run time of the command; 0 for no limit. */
     public long holdMillis;
     /** Key of a reservation under which the command runs; null if there is none. */
     public @Nullable String underKey;
+
+    /** How often the command runs on all hosts together; null if it runs at every call. */
+    public @Nullable OncePer once;
 
     public WithoutServer withoutServer = WithoutServer.FAIL;
 

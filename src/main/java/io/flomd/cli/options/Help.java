@@ -12,12 +12,10 @@ public final class Help {
     static final List<Option> COMMON = List.of(
             Options.RESOURCE_NAME,
             Options.LOCK_MODE,
-            Options.REASON,
             Options.RESOURCE_TIMEOUT,
-            Options.QUIET,
             Options.BUSY_STATUS,
             Options.HOLD,
-            Options.KEEP,
+            Options.ONCE_PER,
             Options.SHOW,
             Options.RELEASE,
             Options.UNICAST_ADDRESS);
@@ -34,7 +32,7 @@ public final class Help {
             Examples:
               flom -r /backup -- ./backup                  Wait for the lock, then run.
               flom -r /deploy -o 10m -- ./deploy           Give up after ten minutes.
-              flom -r /nightly -o 0 --keep=50m -- ./job    Run on only one of many hosts.
+              flom -r /nightly --once-per=day -- ./job     Run on only one of many hosts.
             """;
 
     private static final String FOOTER = """
@@ -42,6 +40,7 @@ public final class Help {
             TIME has a unit: 250ms, 1.5s, 10m, 2h or 1d. A bare number is milliseconds.
 
             The exit status is that of the command, or one of these:
+              93 another run of the scheduled job has failed or has not ended
               94 replaced by a newer request   95 --hold expired   96 no such resource
               97 cannot run the command        98 lock is busy     99 any other error
 

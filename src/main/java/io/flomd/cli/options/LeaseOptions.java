@@ -100,13 +100,18 @@ public record LeaseOptions(CommandSettings settings, CommandLine line) {
 
     public static LockRequest withTimes(LockRequest request, CommandSettings settings) {
         LockRequest timed = request;
-        if (settings.keepMillis > 0 && settings.keepIf == KeepIf.ALWAYS) {
+        if (settings.keepMillis > 0 && settings.keepIf == KeepIf.ALWAYS && !settings.defersKeep) {
             timed = timed.keepFor(Duration.ofMillis(settings.keepMillis));
         }
         if (settings.holdMillis > 0) {
-            timed = timed.holdFor(Duration.ofMillis(settings.holdMillis + killingMillis(settings)));
+            timed = timed.holdFor(holdTime(settings));
         }
         return timed;
+    }
+
+    /** Returns the hold time that flom requests for {@code --hold}. */
+    public static Duration holdTime(CommandSettings settings) {
+        return Duration.ofMillis(settings.holdMillis + killingMillis(settings));
     }
 
     /**

@@ -29,6 +29,7 @@ public abstract sealed class Option {
         FILE,
         DIR,
         N,
+        PERIOD,
         SECONDS,
         TIME,
         /** One of the option's {@linkplain Option#words words}. */

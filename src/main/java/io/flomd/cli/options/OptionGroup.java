@@ -7,6 +7,7 @@ enum OptionGroup {
     LOCK("What to lock"),
     WAIT("Waiting"),
     COMMAND("Running the command"),
+    JOB("Scheduled jobs"),
     LEASE("Leases and reservations"),
     OPERATE("Inspecting and operating the service"),
     SERVER("Finding the server"),
@@ -28,6 +29,6 @@ enum OptionGroup {
         if (this == LOCK || this == WAIT || this == LEASE) {
             return List.of(Action.RUN, Action.TAKE);
         }
-        return this == COMMAND ? List.of(Action.RUN) : List.of();
+        return this == COMMAND || this == JOB ? List.of(Action.RUN) : List.of();
     }
 }

@@ -115,7 +115,8 @@ public final class OptionRules {
         return switch (action) {
             case QUIESCE_EXIT, IMMEDIATE_EXIT -> option != Options.RESOURCE_NAME && option != Options.LOCK_MODE;
             case RELEASE -> option != Options.MINE && option != Options.ELEMENT;
-            case TAKE -> option != Options.KEEP_IF && option != Options.HOLD;
+            case FORGET -> option != Options.MINE && option.group != OptionGroup.JOB;
+            case TAKE -> option != Options.KEEP_IF && option != Options.HOLD && option.group != OptionGroup.JOB;
             default -> true;
         };
     }

@@ -25,6 +25,9 @@ public final class OptionValues extends SettingValues {
     private static final List<Option> NEEDING_LEASE =
             List.of(Options.LEASE, Options.KEEP, Options.KEEP_IF, Options.HOLD, Options.TAKE, Options.TAKE_OVER);
 
+    private static final List<Option> OF_JOBS =
+            List.of(Options.ONCE_PER, Options.RUN_ID, Options.RETRIES, Options.OVERDUE_AFTER);
+
     private final CommandLine line;
 
     OptionValues(CommandSettings settings, Output output) {
@@ -52,6 +55,9 @@ public final class OptionValues extends SettingValues {
         // Scripts with --daemon-lifespan=0 expect an immediate failure if there is no server.
         settings.retriesConnection =
                 !Integer.valueOf(0).equals(line.number(Options.DAEMON_LIFESPAN)) || line.has(Options.RECONNECT_TIMEOUT);
+        if (settings.action == Action.RUN && hasAny(OF_JOBS)) {
+            new JobOptions(settings, line).apply();
+        }
         if (settings.action.acquiresLock() && (settings.leaseMillis > 0 || hasAny(NEEDING_LEASE))) {
             new LeaseOptions(settings, line).apply();
         }
@@ -102,7 +108,7 @@ public final class OptionValues extends SettingValues {
                 throw CommandFailure.error(message(Options.STATUS, mistake))
                         .because(
                                 "expected CASE=NUMBER with a number from 0 to 255, such as busy=0,no-server=75; the cases are busy,"
-                                        + " no-server, lost and replaced, plus held, kept and free with --show NAME");
+                                        + " no-server, lost, replaced and failed, plus held, kept and free with --show NAME");
             }
         }
         if (!settings.statuses.isEmpty()) {
@@ -116,6 +122,7 @@ public final class OptionValues extends SettingValues {
             String needed = switch (exitCase) {
                 case NO_SERVER -> "";
                 case BUSY, REPLACED -> settings.action.acquiresLock() ? "" : "a command or --take";
+                case FAILED -> hasAny(OF_JOBS) ? "" : "--once-per or --run-id";
                 case LOST -> settings.action == Action.RUN ? "" : "a command";
                 case HELD, KEPT, FREE ->
                     settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";

@@ -37,7 +37,7 @@ public final class Options {
     public static final Option.Text ELEMENT = add(own(OptionGroup.LOCK, "element")
             .text(Argument.NAME, "Lock this element of a set instead of any free one."));
     public static final Option.Text REASON = add(own(OptionGroup.LOCK, "reason")
-            .usedBy(Action.RUN, Action.TAKE, Action.RELEASE)
+            .usedBy(Action.RUN, Action.TAKE, Action.RELEASE, Action.FORGET)
             .text(Argument.TEXT, "Tell others why you are taking or revoking the lock."));
     public static final Option.YesNo RESOURCE_CREATE = add(ofFlom(OptionGroup.LOCK, "resource-create")
             .letter('e')
@@ -65,20 +65,22 @@ public final class Options {
     public static final Option.Int BUSY_STATUS = add(own(OptionGroup.WAIT, "busy-status")
             .byDefault("98")
             .integer(Argument.N, "The exit status when the lock is busy."));
-    public static final Option.Text STATUS = add(own(OptionGroup.WAIT, "status")
-            .usedBy(
-                    Action.RUN,
-                    Action.TAKE,
-                    Action.EXTEND,
-                    Action.RELEASE_KEY,
-                    Action.RELEASE,
-                    Action.SHOW,
-                    Action.CONSOLE,
-                    Action.QUIESCE_EXIT,
-                    Action.IMMEDIATE_EXIT)
-            .text(
-                    Argument.CASE_AND_STATUS,
-                    "Set the exit status for an outcome: busy, no-server, lost, replaced, held, kept or free."));
+    public static final Option.Text STATUS = add(
+            own(OptionGroup.WAIT, "status")
+                    .usedBy(
+                            Action.RUN,
+                            Action.TAKE,
+                            Action.EXTEND,
+                            Action.RELEASE_KEY,
+                            Action.RELEASE,
+                            Action.FORGET,
+                            Action.SHOW,
+                            Action.CONSOLE,
+                            Action.QUIESCE_EXIT,
+                            Action.IMMEDIATE_EXIT)
+                    .text(
+                            Argument.CASE_AND_STATUS,
+                            "Set the exit status for an outcome: busy, no-server, lost, replaced, failed, held, kept or free."));
     public static final Option.YesNo PROGRESS = add(
             own(OptionGroup.WAIT, "progress")
                     .yesNo(
@@ -121,6 +123,17 @@ public final class Options {
             .byDefault("fail")
             .choice(WithoutServer.values(), "Whether to run the command without a lock if no server answers."));
 
+    public static final Option.Text ONCE_PER = add(
+            own(OptionGroup.JOB, "once-per").text(Argument.PERIOD, "Run once per day, hour, 15m or another period."));
+    public static final Option.Text RUN_ID = add(own(OptionGroup.JOB, "run-id")
+            .text(Argument.NAME, "Run once for this name instead of the current period."));
+    public static final Option.Int RETRIES = add(own(OptionGroup.JOB, "retries")
+            .byDefault("0")
+            .integer(Argument.N, "How often other callers may repeat a failed or lost run."));
+    public static final Option.LongTime OVERDUE_AFTER = add(own(OptionGroup.JOB, "overdue-after")
+            .byDefault("1.5 periods")
+            .longTime("Report the job as overdue this long after its last success."));
+
     public static final Option.Int LEASE = add(own(OptionGroup.LEASE, "lease")
             .syntax(Syntax.OPTIONAL_ATTACHED)
             .key(FlomConfKey.LEASE)
@@ -142,7 +155,7 @@ public final class Options {
     public static final Option.Text SHOW = add(own(OptionGroup.OPERATE, "show")
             .syntax(Syntax.OPTIONAL)
             .selects(Action.SHOW)
-            .text(Argument.NAME, "List holders and waiters."));
+            .text(Argument.NAME, "List holders, waiters and a job's recent runs."));
     public static final Option.Flag JSON = add(own(OptionGroup.OPERATE, "json")
             .usedBy(Action.SHOW, Action.RELEASE)
             .flag("Print the result of --show or --release as JSON."));
@@ -153,6 +166,9 @@ public final class Options {
     public static final Option.Text RELEASE = add(own(OptionGroup.OPERATE, "release")
             .selects(Action.RELEASE)
             .text(Argument.NAME_OR_TOKEN, "Revoke a holder's lock (needs --reason)."));
+    public static final Option.Text FORGET = add(own(OptionGroup.OPERATE, "forget")
+            .selects(Action.FORGET)
+            .text(Argument.NAME, "Remove the records of a scheduled job (needs --reason)."));
     public static final Option.Flag CONSOLE = add(own(OptionGroup.OPERATE, "console")
             .selects(Action.CONSOLE)
             .flag("Print a link to the web console. The link contains an operator token."));

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out why a command cannot be executed. */
 public final class ExecFailure {
@@ -20,6 +21,46 @@ public final class ExecFailure {
     private static final String FOR_A_SHELL = "; to run a shell command, use sh -c 'COMMAND'";
 
     private ExecFailure() {}
+
+    /**
+     * Whether the program certainly cannot be executed now.
+     *
+     * @param path the value of {@code PATH}, or null if it is not set
+     */
+    public static boolean isCertain(String word, @Nullable String path) {
+        String folders = word.indexOf('/') >= 0 ? "" : path;
+        if (folders == null || !isPlain(word + folders)) {
+            return false;
+        }
+        for (String folder : folders.split(":", -1)) {
+            File file = folder.isEmpty() ? new File(word) : new File(folder, word);
+            if (file.isFile() && file.canExecute() && !lacksInterpreter(file)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether Java and a shell find the same file under this name, in any locale. */
+    private static boolean isPlain(String name) {
+        return StandardCharsets.US_ASCII.newEncoder().canEncode(name) && name.indexOf('~') < 0;
+    }
+
+    private static boolean lacksInterpreter(File file) {
+        String line = firstLine(file);
+        String interpreter =
+                line.startsWith("#!") ? line.substring(2).stripLeading().split("[ \t]", 2)[0] : "";
+        return !interpreter.isEmpty() && isPlain(interpreter) && !new File(interpreter).canExecute();
+    }
+
+    /** Returns an empty string if the file cannot be read. */
+    private static String firstLine(File file) {
+        try (InputStream in = new FileInputStream(file)) {
+            return new String(in.readNBytes(FIRST_LINE_BYTES), StandardCharsets.UTF_8).split("\n", 2)[0];
+        } catch (IOException e) {
+            return "";
+        }
+    }
 
     /**
      * Explains why a program cannot be executed.
@@ -61,12 +102,7 @@ public final class ExecFailure {
 
     /** Describes what is wrong with a script's {@code #!} line. The result is empty if the line has no mistake. */
     private static String mistakeInFirstLine(File file) {
-        String line;
-        try (InputStream in = new FileInputStream(file)) {
-            line = new String(in.readNBytes(FIRST_LINE_BYTES), StandardCharsets.UTF_8).split("\n", 2)[0];
-        } catch (IOException e) {
-            return "";
-        }
+        String line = firstLine(file);
         if (!line.startsWith("#!")) {
             return "";
         }

@@ -33,6 +33,7 @@ public final class ProcessTree {
     public static final String MARK_VARIABLE = TaskName.VARIABLE;
 
     private static final int SEARCH_INTERVAL_MILLIS = 20;
+    private static final int SURVIVOR_INTERVAL_MILLIS = 1000;
     private static final int SENDER_LIMIT_SECONDS = 5;
     private static final int PARENT = 1;
     private static final int GROUP = 2;
@@ -51,6 +52,18 @@ public final class ProcessTree {
      * {@code --kill-after} limits it.
      */
     private volatile @Nullable Long killByNanos;
+
+    private volatile @Nullable Survivors survivors;
+
+    /** Decides how long a termination waits for processes that KILL does not end. */
+    public interface Survivors {
+        /** Is called about once a second, and returns whether to go on waiting. */
+        boolean areAwaited(List<ProcessHandle> processes);
+    }
+
+    public void waitForSurvivors(Survivors wait) {
+        survivors = wait;
+    }
 
     public static String newMark(long flom) {
         return flom + "." + Long.toHexString(System.nanoTime());
@@ -164,7 +177,17 @@ public final class ProcessTree {
     }
 
     private boolean kill() {
-        return signalUntilEnd("KILL", Termination.KILL_LIMIT_MILLIS);
+        if (signalUntilEnd("KILL", SURVIVOR_INTERVAL_MILLIS)) {
+            return true;
+        }
+        Survivors wait = survivors;
+        for (List<ProcessHandle> alive = search();
+                wait != null && !alive.isEmpty() && !Thread.currentThread().isInterrupted() && wait.areAwaited(alive);
+                alive = search()) {
+            send("KILL", alive);
+            pause(SURVIVOR_INTERVAL_MILLIS);
+        }
+        return signalUntilEnd("KILL", Termination.KILL_LIMIT_MILLIS - SURVIVOR_INTERVAL_MILLIS);
     }
 
     /**
@@ -177,7 +200,7 @@ public final class ProcessTree {
         // Start the timer after the first search for processes, which may itself take longer than the timeout.
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
         while (!alive.isEmpty() && System.nanoTime() < deadlineNanos && ("KILL".equals(name) || !isKillDue())) {
-            pause();
+            pause(SEARCH_INTERVAL_MILLIS);
             alive = signalOthers(name, signalled);
         }
         return alive.isEmpty();
@@ -341,9 +364,9 @@ public final class ProcessTree {
         }
     }
 
-    private static void pause() {
+    private static void pause(int millis) {
         try {
-            Thread.sleep(SEARCH_INTERVAL_MILLIS);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -132,6 +132,15 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
                         : "flom --show lists all locks");
     }
 
+    /** Requests the recent runs of a scheduled job. */
+    public Answer job(String name) throws CommandFailure {
+        return ask("GET", jobPath(name), JSON, false);
+    }
+
+    public static String jobPath(String name) {
+        return "/api/v1/jobs/" + HttpCall.encode(name);
+    }
+
     /** Sends a request that only an operator may make. */
     public Answer asOperator(String method, String path) throws CommandFailure {
         return ask(method, path, JSON, true);

@@ -12,6 +12,7 @@ public enum ExitCase {
     /** The command was terminated because its lock was lost. */
     LOST(ExitStatus.GENERIC_ERROR),
     REPLACED(ExitStatus.REPLACED),
+    FAILED(ExitStatus.JOB_FAILED),
     /** {@code --show NAME}: a client has the lock. */
     HELD(ExitStatus.OK),
     /** {@code --show NAME}: the lock has no holder, but is still blocked by {@code --keep}. */

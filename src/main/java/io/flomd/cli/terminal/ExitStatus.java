@@ -6,6 +6,8 @@ public final class ExitStatus {
     public static final int DEBUG_FEATURE_FAILED = 1;
     /** The lock to release no longer exists. */
     public static final int LOCK_GONE = 1;
+    /** The run of a scheduled job has failed in another call, or an earlier run has not ended. */
+    static final int JOB_FAILED = 93;
     /** A newer request of the same group replaced this one. */
     static final int REPLACED = 94;
     /** The command's time limit expired. */

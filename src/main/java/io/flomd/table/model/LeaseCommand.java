@@ -1,5 +1,6 @@
 package io.flomd.table.model;
 
+import io.flomd.resource.JobMessage;
 import io.flomd.resource.ResourceName;
 
 /**
@@ -120,6 +121,19 @@ public sealed interface LeaseCommand extends LockCommand {
         }
     }
 
+    /**
+     * Passes on a message about a scheduled job, whose answer is {@link io.flomd.table.Jobs#answer}. It does not renew
+     * the lease, which need not be open. From {@link io.flomd.table.LockTable#LEVEL_6} on.
+     *
+     * @param wallMillis the time of day on the server that has received the message
+     */
+    record TellJob(LeaseKey key, long nowMicros, long wallMillis, JobMessage message) implements LeaseCommand {
+        @Override
+        public <R> R acceptLease(Handler<R> handler) {
+            return handler.onTellJob(this);
+        }
+    }
+
     /** Ends a lease and releases its locks. */
     record End(LeaseKey key, long nowMicros) implements LeaseCommand {
         @Override
@@ -191,6 +205,8 @@ public sealed interface LeaseCommand extends LockCommand {
         R onAcquire(Acquire command);
 
         R onRelease(Release command);
+
+        R onTellJob(TellJob command);
 
         R onEnd(End command);
 

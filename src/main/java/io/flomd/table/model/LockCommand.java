@@ -17,6 +17,7 @@ public sealed interface LockCommand
                 LockCommand.EndPromise,
                 LockCommand.RevokeSession,
                 LockCommand.RevokeLock,
+                LockCommand.ForgetJob,
                 LockCommand.EndDeadlock,
                 LockCommand.LoseNode,
                 LockCommand.LoseSessions,
@@ -210,6 +211,16 @@ public sealed interface LockCommand
     }
 
     /**
+     * Removes the records of a scheduled job, unless it is running. From {@link io.flomd.table.LockTable#LEVEL_6} on.
+     */
+    record ForgetJob(ResourceName job, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onForgetJob(this);
+        }
+    }
+
+    /**
      * Breaks a deadlock. The command takes effect only if the given request is part of a cycle in which the task of
      * every request is known.
      */
@@ -339,6 +350,8 @@ public sealed interface LockCommand
         void onRevokeSession(RevokeSession command);
 
         void onRevokeLock(RevokeLock command);
+
+        void onForgetJob(ForgetJob command);
 
         void onEndDeadlock(EndDeadlock command);
 

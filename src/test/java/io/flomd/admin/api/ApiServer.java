@@ -205,7 +205,8 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         WebFilter peer = (exchange, chain) -> {
             String address = exchange.getRequest().getHeaders().getFirst(PEER);
             return chain.filter(exchange.mutate()
-                    .request(request -> request.remoteAddress(new InetSocketAddress(address, 4711)))
+                    .request(request ->
+                            request.remoteAddress(new InetSocketAddress(address == null ? LOOPBACK : address, 4711)))
                     .build());
         };
         return WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(routes.unmatched()

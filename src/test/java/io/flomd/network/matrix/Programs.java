@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /** Compiles the programs of the matrix against the jars under test, and builds their command lines. */
 final class Programs {
     private static final Path SOURCES = Path.of("src/clients/tests/programs");
-    private static final Pattern CRONTAB_LINE = Pattern.compile("(?m)^0 3 \\* \\* \\* +flom (.+) -- nightly$");
+    private static final Pattern CRONTAB_LINE =
+            Pattern.compile("(?m)^0 3 \\* \\* \\* +flom (.+ --keep=.+) -- nightly$");
     private static final Pattern SPRING_LIBRARY =
             Pattern.compile("(spring-(aop|beans|context|core|expression|boot|boot-autoconfigure)"
                     + "|commons-logging|jspecify|slf4j-api|micrometer-(commons|observation))-\\d.*");
@@ -29,8 +30,10 @@ final class Programs {
 
     Programs(Path folder) throws IOException {
         this.folder = folder;
-        Matcher line = CRONTAB_LINE.matcher(Files.readString(Path.of("README.md")));
-        assertThat(line.find()).as("README.md has a crontab line").isTrue();
+        Matcher line = CRONTAB_LINE.matcher(Files.readString(Path.of("src/docs/recipes.md")));
+        assertThat(line.find())
+                .as("recipes.md has a crontab line with a keep time")
+                .isTrue();
         crontabOptions = line.group(1);
         try (Stream<Path> libraries = Files.list(PackagedService.jar().resolveSibling("lib"))) {
             classPath = Stream.concat(

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three hosts run the README's crontab line and its {@code --keep-if} form against three nodes under random faults.
- * Each period has its own lock, because a real period is far longer than a lease and these are not.
+ * Three hosts run the crontab line with {@code --keep} and its {@code --keep-if} form against three nodes under random
+ * faults. Each period has its own lock, because a real period is far longer than a lease and these are not.
  */
 @Tag("system")
 class ScheduledJobsIT {

@@ -1,0 +1,109 @@
+package io.flomd.cli;
+
+import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.Options;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.ExitCase;
+import io.flomd.cli.terminal.Output;
+import io.flomd.client.FailureKind;
+import io.flomd.client.FlomClient;
+import io.flomd.client.FlomException;
+import io.flomd.client.HeldLock;
+import io.flomd.client.JobCall;
+import io.flomd.client.JobFailedException;
+import io.flomd.client.LockNotAcquiredException;
+import io.flomd.text.EscapedText;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@code --once-per} and {@code --run-id}: turns the results of a {@link JobCall} into messages and exit
+ * statuses.
+ */
+final class ScheduledRun {
+    private final CommandSettings settings;
+    private final Output output;
+    private final boolean showsProgress;
+    private final JobCall call;
+    private boolean hasShownOutage;
+
+    ScheduledRun(
+            FlomClient client, LockRequester requester, CommandSettings settings, Output output, boolean showsProgress)
+            throws CommandFailure {
+        this.settings = settings;
+        this.output = output;
+        this.showsProgress = showsProgress;
+        try {
+            this.call = new JobCall(client, requester.request(), Objects.requireNonNull(settings.once), this::onOutage);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.error(line(e.getMessage()));
+        }
+    }
+
+    /** Returns the lock under which the command must run, or null if the run has succeeded elsewhere. */
+    @Nullable
+    HeldLock acquire() throws CommandFailure, InterruptedException {
+        try {
+            HeldLock lock = call.acquire();
+            if (lock != null) {
+                call.warnings().forEach(warning -> output.err(line("warning: " + warning)));
+            } else if (showsProgress) {
+                output.err(line(call.describe()));
+            }
+            return lock;
+        } catch (FlomException e) {
+            throw failure(e);
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.error(line(e.getMessage()));
+        }
+    }
+
+    private CommandFailure failure(FlomException e) {
+        String message = line(e.getMessage());
+        if (e instanceof JobFailedException) {
+            return CommandFailure.withStatus(settings.status(ExitCase.FAILED), message);
+        } else if (e instanceof LockNotAcquiredException refusal && refusal.isConflict()) {
+            int status = settings.status(ExitCase.BUSY);
+            return settings.line.has(Options.QUIET)
+                    ? CommandFailure.silent(status)
+                    : CommandFailure.withStatus(status, message);
+        }
+        return FailureKind.of(e).isOutage()
+                ? CommandFailure.withStatus(settings.status(ExitCase.NO_SERVER), message)
+                        .because(
+                                "job '" + settings.resourceName()
+                                        + "' did not run here, because it needs a running server and never starts a temporary one")
+                : CommandFailure.error(message);
+    }
+
+    /**
+     * Reports how the command has ended. A failure to do so does not change the exit status, which is true either way.
+     */
+    void report(boolean hasStarted, int status) {
+        try {
+            if (hasStarted) {
+                call.end(status);
+            } else {
+                call.cancel();
+            }
+        } catch (FlomException e) {
+            output.err(line(e.getMessage()));
+        }
+    }
+
+    /** Stops waiting for a server to store the outcome. Any thread may call this. */
+    void stopWaiting() {
+        call.stopWaiting();
+    }
+
+    private void onOutage(FlomException why) {
+        if (showsProgress && !hasShownOutage) {
+            hasShownOutage = true;
+            output.err(line(why.getMessage() + "; waiting for a server"));
+        }
+    }
+
+    private static String line(@Nullable String message) {
+        return "flom: " + EscapedText.of(String.valueOf(message));
+    }
+}

@@ -1,0 +1,74 @@
+package io.flomd.cli.admin;
+
+import io.flomd.cli.admin.TextTable.Column;
+import io.flomd.cli.admin.TextTable.Fit;
+import io.flomd.cli.service.ServiceHttp;
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.json.JsonObject;
+import io.flomd.json.JsonReader;
+import io.flomd.text.EscapedText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recent runs of a scheduled job, for {@code --show NAME}.
+ *
+ * @param json the service's response
+ */
+record JobView(String json, JsonObject job) {
+    private static final List<Column> COLUMNS = List.of(
+            new Column("RUN", Fit.CUT_MIDDLE),
+            new Column("OUTCOME", Fit.FIXED),
+            new Column("START", Fit.FIXED),
+            new Column("TIME", Fit.FIXED),
+            new Column("CLIENT", Fit.CUT_END));
+    private static final int PIPE_WIDTH = 1_000;
+
+    /** Returns null if the service knows no such job, or is too old to know any. */
+    static @Nullable JobView find(ServiceHttp http, String name) throws CommandFailure {
+        ServiceHttp.Answer answer = http.job(name);
+        String json = answer.response().isOk() ? answer.text() : "";
+        try {
+            JsonObject job = json.startsWith("{") ? JsonReader.parseObject(json) : null;
+            return job == null || job.text("state").isEmpty() ? null : new JobView(json, job);
+        } catch (IOException e) {
+            throw answer.unreadable(e);
+        }
+    }
+
+    /** Adds the job to a listing of locks in JSON, as its first member. */
+    String addTo(String listing) {
+        return "{\"job\":" + json + "," + listing.substring(1);
+    }
+
+    /** @param width the width of the terminal, or 0 if there is none */
+    List<String> lines(int width) {
+        List<String> lines = new ArrayList<>();
+        lines.add(EscapedText.of("Job " + job.text("name") + ", once per "
+                + (job.text("period").isEmpty() ? "run ID" : job.text("period")) + ": " + job.text("state")));
+        lines.add("Last success: " + time(job.text("lastSuccess")) + ". Overdue after: " + time(job.text("overdueAt"))
+                + ".");
+        if (job.members().get("persistent") instanceof Boolean persistent && !persistent) {
+            lines.add("The server keeps these records in memory, and loses them when it restarts.");
+        }
+        TextTable table = new TextTable(COLUMNS);
+        for (JsonObject run : job.objects("runs")) {
+            table.add(List.of(
+                    EscapedText.of(run.text("id")) + (run.number("attempt") > 1 ? " #" + run.number("attempt") : ""),
+                    EscapedText.of(run.text("outcome"))
+                            + (run.number("status") == 0 ? "" : " (" + run.number("status") + ")"),
+                    time(run.text("start")),
+                    TerminalViews.brief(Duration.ofMillis(run.number("durationMillis"))),
+                    EscapedText.of(run.text("holder"))));
+        }
+        lines.addAll(table.lines(width == 0 ? PIPE_WIDTH : width));
+        return lines;
+    }
+
+    private static String time(String iso) {
+        return iso.isEmpty() ? "never" : EscapedText.of(iso.replaceFirst("[.][0-9]+", ""));
+    }
+}

@@ -1,0 +1,65 @@
+package io.flomd.cli.options;
+
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.client.OncePer;
+import io.flomd.text.EscapedText;
+import java.time.Duration;
+import java.util.Objects;
+
+/** Applies the options of a scheduled job, and rejects those that would break its promise. */
+record JobOptions(CommandSettings settings, CommandLine line) {
+    /** Long enough for a job to survive a crash and restart of the server. */
+    private static final int DEFAULT_LEASE_MILLIS = 120_000;
+
+    void apply() throws CommandFailure {
+        if (!line.has(Options.ONCE_PER) && !line.has(Options.RUN_ID)) {
+            throw CommandFailure.error("flom: " + (line.has(Options.RETRIES) ? Options.RETRIES : Options.OVERDUE_AFTER)
+                    + " requires --once-per or --run-id");
+        }
+        refuseIf(
+                settings.resourceName().text().equals(CommandSettings.DEFAULT_RESOURCE),
+                "requires -r NAME, which names the job");
+        refuseIf(line.has(Options.KEEP), "replaces --keep; use only one of them");
+        refuseIf(
+                line.has(Options.TAKE_OVER),
+                "cannot be used with --take-over, because its callers would stop each other");
+        refuseIf(
+                settings.withoutServer == CommandSettings.WithoutServer.RUN,
+                "cannot be used with --without-server=run, because every host would run the job");
+        refuseIf(
+                line.has(Options.DAEMON_LIFESPAN) && settings.daemonLifespanMillis != 0,
+                "starts no temporary server, because that would forget the runs; omit -d");
+        try {
+            settings.once = read();
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
+        }
+        // A shorter lease from a configuration file is meant for other commands. --lease=TIME is applied later.
+        settings.leaseMillis = Math.max(settings.leaseMillis, DEFAULT_LEASE_MILLIS);
+        if (settings.socketName == null
+                && settings.unicastAddress == null
+                && settings.multicastAddress == null
+                && !settings.hasReconnectTimeout) {
+            // No server is configured, so none is about to return.
+            settings.reconnectTimeoutMillis = 0;
+        }
+    }
+
+    private OncePer read() {
+        String period = line.text(Options.ONCE_PER);
+        String id = line.text(Options.RUN_ID);
+        Integer retries = line.number(Options.RETRIES);
+        Long overdue = line.millis(Options.OVERDUE_AFTER);
+        OncePer once = period == null ? OncePer.runId(Objects.requireNonNull(id)) : OncePer.period(period);
+        once = id == null ? once : once.withRunId(id);
+        once = retries == null ? once : once.withRetries(retries);
+        return overdue == null ? once : once.overdueAfter(Duration.ofMillis(overdue));
+    }
+
+    private void refuseIf(boolean isWrong, String why) throws CommandFailure {
+        if (isWrong) {
+            throw CommandFailure.error(
+                    "flom: " + (line.has(Options.ONCE_PER) ? Options.ONCE_PER : Options.RUN_ID) + " " + why);
+        }
+    }
+}

@@ -1,0 +1,352 @@
+package io.flomd.client;
+
+import io.flomd.client.transport.Times;
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobMessage.Step;
+import io.flomd.resource.JobVerdict;
+import io.flomd.resource.LockMode;
+import io.flomd.text.EscapedText;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.LeaseReplyAttributes;
+import io.flomd.wire.ReturnCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a scheduled job. It asks whether the run is due, acquires an ordinary lock, begins an attempt, and
+ * reports the outcome before the lock is released. A caller that waits in the lock's queue learns the outcome when its
+ * turn comes. The server makes all decisions. Not thread-safe.
+ *
+ * <p><b>Internal:</b> public only for the {@code flom} command and the Spring Boot starter.
+ */
+public final class JobCall {
+    /** The exit status that is recorded for work that has thrown an exception. */
+    public static final int THROWN = 1;
+
+    private final FlomClient client;
+    private final LeaseDriver lease;
+    private final LockRequest request;
+    private final Consumer<FlomException> onOutage;
+    private final JobMessage first;
+    private final long startNanos = System.nanoTime();
+    private final long waitMillis;
+    private final List<String> warnings = new ArrayList<>();
+
+    /** The lease under which the last question was asked. A report must name it even after it is lost. */
+    private String secret;
+
+    /** The server's latest description of the run. */
+    private String state = "";
+
+    private @Nullable String holder;
+    private volatile boolean isLeaving;
+
+    /**
+     * Begins a call, which fixes its period.
+     *
+     * @param onOutage is called after each failed attempt to reach a server
+     * @throws IllegalArgumentException if the client has no lease, or the request is not {@linkplain #requireSuitable
+     *     suitable}
+     */
+    public JobCall(FlomClient client, LockRequest request, OncePer once, Consumer<FlomException> onOutage) {
+        requireSuitable(request);
+        if (client.lease == null) {
+            throw new IllegalArgumentException(
+                    "a job that runs " + once + " requires a client with a lease (ClientSettings.Builder.lease)");
+        }
+        long nowMillis = client.wallMillis.getAsLong();
+        this.client = client;
+        this.lease = client.lease;
+        this.secret = lease.newSecret();
+        this.request = request;
+        this.onOutage = onOutage;
+        this.first = once.firstMessage(request.resource(), UUID.randomUUID().getLeastSignificantBits(), nowMillis);
+        this.waitMillis = Math.min(
+                once.waitMillis(nowMillis),
+                request.mayWait() && !request.waitsForever() ? request.waitLimitMillis() : Long.MAX_VALUE);
+        addWarning(once.advice(nowMillis));
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the request cannot guard a scheduled job. */
+    public static void requireSuitable(LockRequest request) {
+        if (!request.resource().type().hasModes() || request.mode() != LockMode.EX || !request.mayCreate()) {
+            throw new IllegalArgumentException(
+                    "resource '" + request.resource()
+                            + "': a job that runs once needs an exclusive lock on a plain name that it may create, such as /nightly");
+        } else if (request.keepMillis() > 0 || request.group() != null) {
+            throw new IllegalArgumentException(
+                    "resource '" + request.resource()
+                            + "': a job that runs once cannot have a keep time or a group, because other callers wait for its outcome");
+        }
+    }
+
+    /** Implements {@link FlomClient#runOnce}. */
+    <E extends Exception> boolean run(ScheduledWork<E> work) throws E, InterruptedException {
+        try (HeldLock lock = acquire()) {
+            if (lock == null) {
+                return false;
+            }
+            try {
+                work.run(lock);
+            } catch (Throwable failure) {
+                endAfter(failure);
+                throw failure;
+            }
+            // Work that has lost its lock may have returned early, so the server's record of the loss stands.
+            if (lock.loss() == null) {
+                end(0);
+            }
+            return true;
+        }
+    }
+
+    /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
+    public @Nullable HeldLock acquire() throws InterruptedException {
+        HeldLock lock = isDue() ? lock() : null;
+        boolean hasBegun = false;
+        try {
+            hasBegun = lock != null && begin();
+            if (hasBegun && lock != null && lock.loss() != null) {
+                cancel();
+                lock.requireHeld();
+            }
+        } finally {
+            if (lock != null && !hasBegun) {
+                releaseUnused(lock);
+            }
+        }
+        return hasBegun ? lock : null;
+    }
+
+    private static void releaseUnused(HeldLock lock) {
+        try {
+            lock.release();
+        } catch (LockLostException harmless) {
+            // Nothing has run under the lock.
+        }
+    }
+
+    private @Nullable HeldLock lock() throws InterruptedException {
+        try {
+            return serverWait(leftMillis()).acquire(client, request.notWaiting(), true);
+        } catch (LockNotAcquiredException busy) {
+            if (busy.reason() != LockNotAcquiredException.Reason.BUSY || !request.mayWait()) {
+                requireSuccess(busy);
+                return null;
+            }
+        }
+        if (ask(Step.WAIT, leftMillis()) == JobVerdict.SUCCEEDED) {
+            return null;
+        }
+        try {
+            return serverWait(leftMillis())
+                    .acquire(
+                            client,
+                            waitMillis == Long.MAX_VALUE
+                                    ? request
+                                    : request.waitingAtMost(Duration.ofMillis(leftMillis())),
+                            true);
+        } catch (LockNotAcquiredException late) {
+            requireSuccess(late);
+            return null;
+        }
+    }
+
+    /** Throws the refusal, unless the run has succeeded meanwhile and somebody else holds the lock now. */
+    private void requireSuccess(LockNotAcquiredException refusal) throws InterruptedException {
+        if (!refusal.isConflict()) {
+            throw refusal;
+        } else if (isDue()) {
+            throw refusal.adding("; " + state);
+        }
+    }
+
+    /**
+     * Returns false if the run has succeeded, and true if it still may.
+     *
+     * @throws JobFailedException if this caller cannot make it succeed
+     */
+    public boolean isDue() throws InterruptedException {
+        // Opening the lease first also rules out the original server, which would exit on a long message.
+        serverWait(leftMillis()).connect(client);
+        return ask(Step.CHECK, leftMillis()) != JobVerdict.SUCCEEDED;
+    }
+
+    /** Begins an attempt while the client holds the lock. Returns false if the run has succeeded meanwhile. */
+    public boolean begin() throws InterruptedException {
+        // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
+        return switch (ask(Step.BEGIN, Long.MAX_VALUE)) {
+            case STARTED -> true;
+            case SUCCEEDED -> false;
+            case RUNNING -> throw busy();
+            default ->
+                throw new FlomException(
+                        ReturnCode.LOCK_CANT_LOCK,
+                        subject() + "the lock was lost before the job could start; " + state);
+        };
+    }
+
+    /** Returns what the user should know about an attempt that has begun. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Returns the server's latest description of the run. */
+    public String describe() {
+        return subject() + stateWithHolder();
+    }
+
+    /**
+     * Reports the outcome, and waits until a server has stored it.
+     *
+     * @param status 0 for success
+     * @throws FlomException if none does within the reconnect timeout or the rest of the lease, whichever is longer
+     */
+    public void end(int status) {
+        report(Step.END, status);
+    }
+
+    /** Reports that the work has thrown. A failure to do so is added to that exception. */
+    public void endAfter(Throwable failure) {
+        try {
+            end(THROWN);
+        } catch (FlomException unrecorded) {
+            failure.addSuppressed(unrecorded);
+        }
+    }
+
+    /** Like {@link #end}, but gives the attempt back because the work could not be started. */
+    public void cancel() {
+        report(Step.CANCEL, 0);
+    }
+
+    private void report(Step step, int status) {
+        try {
+            if (!reportThroughLease(step, status)) {
+                Duration time = Collections.max(List.of(
+                        client.settings().reconnectTimeout(),
+                        client.settings().nodeTimeout(),
+                        client.leaseLeft().orElse(Duration.ZERO)));
+                send(
+                        step,
+                        status,
+                        Call.begin(client.settings(), false)
+                                .waiting(ServerWait.of(time, time, time, this::onReportOutage)));
+            }
+        } catch (FlomException | IllegalStateException | InterruptedException e) {
+            throw new FlomException(
+                    ReturnCode.CONNECTION_CLOSED,
+                    subject() + "the outcome of the run for " + first.run()
+                            + " was not stored, so it may count as lost: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Tries the lease's own connection, because a server that is draining or full accepts no new one. */
+    private boolean reportThroughLease(Step step, int status) {
+        Connection connection = lease.connection();
+        if (connection == null || !secret.equals(lease.secret())) {
+            return false;
+        }
+        ConnectionRequest pending = connection.query(
+                LeaseRpc.aboutJob(client.settings(), secret, first.next(step, elapsedMillis(), status)), null);
+        pending.awaitAnswer(client.settings().nodeTimeout());
+        FlomMessage.LockAnswer answer = pending.answer();
+        return answer != null && read(answer) == JobVerdict.RECORDED;
+    }
+
+    /** Lets a current or later report fail as soon as it finds no server. Any thread may call this. */
+    public void stopWaiting() {
+        isLeaving = true;
+    }
+
+    private void onReportOutage(FlomException why) {
+        if (isLeaving) {
+            throw why;
+        }
+        onOutage.accept(why);
+    }
+
+    private JobVerdict ask(Step step, long limitMillis) throws InterruptedException {
+        secret = Objects.requireNonNullElse(lease.secret(), secret);
+        return send(step, 0, Call.begin(client.settings(), true).waiting(serverWait(limitMillis)));
+    }
+
+    private JobVerdict send(Step step, int status, Call call) throws InterruptedException {
+        // The time continues from the start of the call, so that the server checks the clock that chose the period.
+        return read(
+                client.calls.ask(call, server -> server.tellJob(secret, first.next(step, elapsedMillis(), status))));
+    }
+
+    private JobVerdict read(FlomMessage.LockAnswer answer) {
+        LeaseReplyAttributes reply = answer.lease();
+        JobVerdict verdict = reply == null ? null : JobVerdict.of(reply.state());
+        if (reply == null || verdict == null) {
+            throw new FlomException(
+                    ReturnCode.PROTOCOL_LEVEL_MISMATCH,
+                    subject()
+                            + "the server cannot run a job once per period or run ID; that requires flomd 1.2.0 or later");
+        }
+        state = EscapedText.plain(LeaseRpc.why(reply));
+        holder = answer.holder() == null ? null : EscapedText.plain(answer.holder());
+        addWarning(answer.warning());
+        return switch (verdict) {
+            case DUE, RUNNING, STARTED, RECORDED, SUCCEEDED -> verdict;
+            case FAILED ->
+                throw new JobFailedException(describe()
+                        + (first.retries() == 0 ? "; it is not repeated without retries" : "; no retry is left"));
+            case OVERRUN ->
+                throw new JobFailedException(describe() + ", so the run for " + first.run() + " cannot start");
+            case HOST_WAITS -> throw busy();
+            case AT_LIMIT, REFUSED ->
+                throw new FlomException(ReturnCode.INVALID_OPTION, subject() + "the server refuses the job: " + state);
+        };
+    }
+
+    private LockNotAcquiredException busy() {
+        return new LockNotAcquiredException(
+                LockNotAcquiredException.Reason.BUSY, request.resource().text(), stateWithHolder(), holder);
+    }
+
+    private void addWarning(@Nullable String warning) {
+        if (warning != null) {
+            warnings.add(subject() + EscapedText.plain(warning));
+        }
+    }
+
+    /** Even a caller that does not queue waits for a server, because otherwise a restart would skip the period. */
+    private ServerWait serverWait(long limitMillis) {
+        ClientSettings settings = client.settings();
+        long search = Math.min(limitMillis, Times.millis(settings.reconnectTimeout()));
+        long answer = Math.max(
+                Times.millis(settings.nodeTimeout()), Math.min(limitMillis, Times.millis(settings.tryTimeout())));
+        return ServerWait.of(
+                Duration.ofMillis(search),
+                Duration.ofMillis(Math.max(search, answer)),
+                settings.reconnectTimeout(),
+                onOutage);
+    }
+
+    private long leftMillis() {
+        return Math.max(1, waitMillis - elapsedMillis());
+    }
+
+    private long elapsedMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
+    private String stateWithHolder() {
+        return holder == null ? state : state + " (" + holder + ")";
+    }
+
+    private String subject() {
+        return "resource '" + request.resource() + "': ";
+    }
+}

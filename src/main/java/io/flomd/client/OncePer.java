@@ -1,0 +1,146 @@
+package io.flomd.client;
+
+import io.flomd.client.transport.Times;
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobPeriod;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.RunId;
+import io.flomd.text.TimeWithUnit;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says how often a scheduled job runs, however many clients call it; see {@link FlomClient#runOnce}. Immutable.
+ *
+ * <p>A call belongs to the calendar period in which it begins, by the caller's clock. A call in the last five seconds
+ * of a period counts for the next one, because schedulers can fire early.
+ */
+public final class OncePer {
+    private static final long EARLY_MILLIS = 5_000;
+    private static final long MINUTE_MILLIS = 60_000;
+
+    private final @Nullable JobPeriod period;
+    private final @Nullable RunId named;
+    private final int retries;
+    private final long overdueMillis;
+    private final @Nullable ZoneId zone;
+
+    private OncePer(
+            @Nullable JobPeriod period, @Nullable RunId named, int retries, long overdueMillis, @Nullable ZoneId zone) {
+        this.period = period;
+        this.named = named;
+        this.retries = retries;
+        this.overdueMillis = overdueMillis;
+        this.zone = zone;
+    }
+
+    /**
+     * Runs a job once in each period.
+     *
+     * @param period {@code minute}, {@code hour}, {@code day}, {@code week}, {@code month}, or a time that divides an
+     *     hour or a day, such as {@code 15m}. Its beginning may follow, as in {@code day@23:00}
+     * @throws IllegalArgumentException if the period is invalid
+     */
+    public static OncePer period(String period) {
+        JobPeriod parsed = JobPeriod.parse(period);
+        return new OncePer(parsed, null, 0, parsed.minutes() * MINUTE_MILLIS * 3 / 2, null);
+    }
+
+    /**
+     * Runs a job once for this ID, for as long as the server remembers the run.
+     *
+     * @param id 1 to 100 ASCII letters, digits and the characters {@code ._:/+=@-}
+     */
+    public static OncePer runId(String id) {
+        return new OncePer(null, RunId.named(id), 0, 0, null);
+    }
+
+    /**
+     * Returns a copy in which this {@linkplain #runId ID} identifies the run. The period still limits the wait, and
+     * says when the job is overdue.
+     */
+    public OncePer withRunId(String id) {
+        return new OncePer(period, RunId.named(id), retries, overdueMillis, zone);
+    }
+
+    /**
+     * Returns a copy that tries again unless more than this many attempts, 0 to 100, have failed or were lost. The
+     * default is 0.
+     */
+    public OncePer withRetries(int count) {
+        if (count < 0 || count > JobMessage.MAX_RETRIES) {
+            throw new IllegalArgumentException(
+                    "the number of retries is " + count + "; expected 0 to " + JobMessage.MAX_RETRIES);
+        }
+        return new OncePer(period, named, count, overdueMillis, zone);
+    }
+
+    /** Returns a copy whose job is overdue this long after its last success. The default is one and a half periods. */
+    public OncePer overdueAfter(Duration time) {
+        long millis = Times.millis(time);
+        if (time.isNegative() || millis < 1 || millis > JobMessage.MAX_OVERDUE_MILLIS) {
+            throw new IllegalArgumentException("the overdue time is " + TimeWithUnit.of(millis) + "; expected 1ms to "
+                    + TimeWithUnit.of(JobMessage.MAX_OVERDUE_MILLIS));
+        }
+        return new OncePer(period, named, retries, millis, zone);
+    }
+
+    /**
+     * Returns a copy that uses the calendar of this zone instead of the JVM's. Periods of up to an hour always use UTC.
+     */
+    public OncePer inZone(ZoneId other) {
+        return new OncePer(period, named, retries, overdueMillis, Objects.requireNonNull(other));
+    }
+
+    /** Returns the first message of a call that begins at this time. */
+    JobMessage firstMessage(ResourceName job, long caller, long nowMillis) {
+        RunId run = named == null && period != null
+                ? new RunId(period.minutes(), period.boundaryOf(minuteOf(period, nowMillis)), "")
+                : Objects.requireNonNull(named);
+        return new JobMessage(JobMessage.Step.CHECK, job, period, run, caller, nowMillis, retries, overdueMillis, 0);
+    }
+
+    /** Returns how long a call that begins at this time may wait; {@link Long#MAX_VALUE} for no limit. */
+    long waitMillis(long nowMillis) {
+        if (period == null) {
+            return Long.MAX_VALUE;
+        } else if (named != null) {
+            return period.minutes() * MINUTE_MILLIS;
+        }
+        LocalDateTime end =
+                LocalDateTime.ofEpochSecond(period.endOf(minuteOf(period, nowMillis)) * 60, 0, ZoneOffset.UTC);
+        return end.atZone(zoneOf(period)).withLaterOffsetAtOverlap().toInstant().toEpochMilli() - nowMillis;
+    }
+
+    /**
+     * Returns advice if a call at this time is so late that a delay would move it into the next period; otherwise null.
+     */
+    @Nullable
+    String advice(long nowMillis) {
+        JobPeriod safer = period == null || named != null ? null : period.saferFor(minuteOf(period, nowMillis));
+        return safer == null
+                ? null
+                : "this run starts near the end of its period, so a delayed call would use up the next one; if that can happen, let the period begin before the job's earliest call, as in "
+                        + safer;
+    }
+
+    private long minuteOf(JobPeriod of, long nowMillis) {
+        Instant time = Instant.ofEpochMilli(nowMillis + EARLY_MILLIS);
+        return Math.floorDiv(
+                time.getEpochSecond() + zoneOf(of).getRules().getOffset(time).getTotalSeconds(), 60);
+    }
+
+    private ZoneId zoneOf(JobPeriod of) {
+        return of.isUtc() ? ZoneOffset.UTC : zone == null ? ZoneId.systemDefault() : zone;
+    }
+
+    @Override
+    public String toString() {
+        return named == null ? "once per " + period : "once for " + named;
+    }
+}

@@ -1,0 +1,116 @@
+package io.flomd.resource;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a caller of a scheduled job asks or tells the lock table. Every message may be repeated.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
+ * @param period how often the job runs, or null if its callers only name their runs
+ * @param caller a random number that is the same in all messages of one call
+ * @param clockMillis the caller's time, in milliseconds since the epoch
+ * @param retries how many failed or lost attempts may precede this caller's
+ * @param overdueMillis how long after a success the job is overdue; 0 if the caller does not say
+ * @param status the exit status, with {@link Step#END}
+ */
+public record JobMessage(
+        Step step,
+        ResourceName job,
+        @Nullable JobPeriod period,
+        RunId run,
+        long caller,
+        long clockMillis,
+        int retries,
+        long overdueMillis,
+        int status) {
+    /** The first character of an encoded message. No resource name begins with it. */
+    public static final String PREFIX = "!";
+
+    public static final int MAX_RETRIES = 100;
+    public static final long MAX_OVERDUE_MILLIS = 1_000 * 86_400_000L;
+
+    private static final int FIELDS = 11;
+
+    public enum Step {
+        /** Asks whether the run is due. */
+        CHECK,
+        /** Asks the same, and claims the one place that the caller's host has in the queue. */
+        WAIT,
+        /** Begins an attempt if the run is due and the caller's lease holds the lock. */
+        BEGIN,
+        END,
+        /** Gives the attempt back, because the work could not be started. */
+        CANCEL;
+
+        /** Whether the step reports on an attempt that has already begun. */
+        public boolean isReport() {
+            return this == END || this == CANCEL;
+        }
+    }
+
+    /** @throws IllegalArgumentException if a number is out of range, or the resource has no exclusive locks */
+    public JobMessage {
+        if (!job.type().hasModes()) {
+            throw new IllegalArgumentException("a job needs a plain lock, such as /nightly, not '" + job + "'");
+        }
+        requireRange("retries", retries, MAX_RETRIES);
+        requireRange("overdue time", overdueMillis, MAX_OVERDUE_MILLIS);
+    }
+
+    private static void requireRange(String what, long value, long max) {
+        if (value < 0 || value > max) {
+            throw new IllegalArgumentException(what + " " + value + " is not between 0 and " + max);
+        }
+    }
+
+    /** Returns a later message of the same call. */
+    public JobMessage next(Step nextStep, long elapsedMillis, int exitStatus) {
+        return new JobMessage(
+                nextStep, job, period, run, caller, clockMillis + elapsedMillis, retries, overdueMillis, exitStatus);
+    }
+
+    /**
+     * Returns the form in which the protocol and the replicated log carry the message, with one character for each
+     * byte.
+     */
+    public String encode() {
+        return String.join(
+                " ",
+                PREFIX + step.name(),
+                period == null ? "" : period.toString(),
+                Integer.toString(run.minutes()),
+                Long.toString(run.boundary()),
+                run.name(),
+                Long.toString(caller),
+                Long.toString(clockMillis),
+                Integer.toString(retries),
+                Long.toString(overdueMillis),
+                Integer.toString(status),
+                job.bytesAsText());
+    }
+
+    /**
+     * Reads an encoded message.
+     *
+     * @throws IllegalArgumentException if the text is not a valid result of {@link #encode}
+     */
+    public static JobMessage decode(String text) {
+        String[] fields = text.split(" ", FIELDS);
+        ResourceName job = fields.length < FIELDS ? null : ResourceName.ofBytesAsText(fields[FIELDS - 1]);
+        if (job == null || !text.startsWith(PREFIX)) {
+            throw new IllegalArgumentException(
+                    "a job message needs " + FIELDS + " fields, of which the last is a resource name");
+        }
+        return new JobMessage(
+                Step.valueOf(fields[0].substring(PREFIX.length())),
+                job,
+                fields[1].isEmpty() ? null : JobPeriod.parse(fields[1]),
+                new RunId(Integer.parseInt(fields[2]), Long.parseLong(fields[3]), fields[4]),
+                Long.parseLong(fields[5]),
+                Long.parseLong(fields[6]),
+                Integer.parseInt(fields[7]),
+                Long.parseLong(fields[8]),
+                Integer.parseInt(fields[9]));
+    }
+}

@@ -1,0 +1,160 @@
+package io.flomd.resource;
+
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.temporal.IsoFields;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A division of the calendar, such as {@code day}, {@code 15m} or {@code week@sun,23:00}. All times are minutes since
+ * 1970 as a calendar shows them, so this class knows no time zones.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ *
+ * @param minutes the length of a period; a month counts as 31 days
+ * @param shift how many minutes after its calendar boundary a period begins
+ */
+public record JobPeriod(int minutes, int shift) {
+    public static final String ALLOWED =
+            "minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;"
+                    + " a beginning may follow, as in hour@:30, day@23:00, week@sun,23:00 or month@15 (up to 28)";
+
+    private static final int HOUR = 60;
+    private static final int DAY = 24 * HOUR;
+    private static final int WEEK = 7 * DAY;
+    private static final int MONTH = 31 * DAY;
+    private static final int SHORTEST_MONTH = 28 * DAY;
+    private static final int FIRST_MONDAY = 4 * DAY;
+    private static final List<String> WORDS = List.of("minute", "hour", "day", "week", "month");
+    private static final List<Integer> LENGTHS = List.of(1, HOUR, DAY, WEEK, MONTH);
+    private static final List<String> WEEKDAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
+
+    /** @throws IllegalArgumentException if the calendar cannot be divided in this way */
+    public JobPeriod {
+        if (!isValid(minutes, shift)) {
+            throw new IllegalArgumentException("no period has " + minutes + " minutes and begins after " + shift);
+        }
+    }
+
+    private static boolean isValid(int minutes, int shift) {
+        return shift >= 0
+                && shift < Math.min(minutes, SHORTEST_MONTH)
+                && (LENGTHS.contains(minutes) || (minutes < HOUR ? HOUR : DAY) % minutes == 0);
+    }
+
+    /**
+     * Reads a period as users write it.
+     *
+     * @throws IllegalArgumentException if the text is not {@linkplain #ALLOWED allowed}
+     */
+    public static JobPeriod parse(String text) {
+        String[] parts = text.split("@", 2);
+        int minutes = lengthOf(parts[0]);
+        int shift = parts.length == 1 ? 0 : shiftOf(minutes, parts[1]);
+        if (!isValid(minutes, shift)) {
+            throw new IllegalArgumentException("'" + text + "' is not a period; expected " + ALLOWED);
+        }
+        return new JobPeriod(minutes, shift);
+    }
+
+    private static int lengthOf(String word) {
+        if (WORDS.contains(word)) {
+            return LENGTHS.get(WORDS.indexOf(word));
+        } else if (!word.matches("[0-9]{1,4}[mhd]")) {
+            return 0;
+        }
+        int unit = word.endsWith("m") ? 1 : word.endsWith("h") ? HOUR : DAY;
+        int minutes = unit * Integer.parseInt(word.substring(0, word.length() - 1));
+        return minutes <= DAY ? minutes : 0;
+    }
+
+    /** Returns a negative number if the text is invalid. */
+    private static int shiftOf(int minutes, String text) {
+        if (minutes <= DAY) {
+            return timeOf(text);
+        }
+        String[] parts = text.split(",", 2);
+        int time = parts.length == 1 ? 0 : timeOf(parts[1]);
+        int dayOfMonth = parts[0].matches("[0-9]{1,2}") ? Integer.parseInt(parts[0]) : 0;
+        int days = minutes == WEEK ? WEEKDAYS.indexOf(parts[0].toLowerCase(Locale.ROOT)) : dayOfMonth - 1;
+        return time < 0 ? time : days * DAY + time;
+    }
+
+    private static int timeOf(String text) {
+        if (!text.matches("([01]?[0-9]|2[0-3])?:[0-5][0-9]")) {
+            return -1;
+        }
+        String[] parts = text.split(":", 2);
+        return HOUR * Integer.parseInt("0" + parts[0]) + Integer.parseInt(parts[1]);
+    }
+
+    /** Whether periods are counted in UTC, so that the repeated hour in autumn has its own. */
+    public boolean isUtc() {
+        return minutes <= HOUR;
+    }
+
+    /**
+     * Returns the calendar boundary that identifies the period around this time. The period begins {@link #shift}
+     * later.
+     */
+    public long boundaryOf(long time) {
+        long shifted = time - shift;
+        return minutes == MONTH
+                ? dateOf(shifted).withDayOfMonth(1).toEpochDay() * DAY
+                : shifted - Math.floorMod(shifted - FIRST_MONDAY, minutes);
+    }
+
+    /** Returns when the period around this time ends. */
+    public long endOf(long time) {
+        long boundary = boundaryOf(time);
+        return boundary + shift + (minutes == MONTH ? (long) dateOf(boundary).lengthOfMonth() * DAY : minutes);
+    }
+
+    /**
+     * Returns periods that begin a little earlier if this time is close to the end of its period, and otherwise null.
+     */
+    public @Nullable JobPeriod saferFor(long time) {
+        int margin = Math.min(HOUR, minutes / 12);
+        return endOf(time) - time > margin
+                ? null
+                : new JobPeriod(minutes, Math.floorMod(shift - margin, Math.min(minutes, SHORTEST_MONTH)));
+    }
+
+    /** Returns the name of the period with this boundary, in the notation of ISO 8601. */
+    public String label(long boundary) {
+        LocalDate date = dateOf(boundary);
+        return switch (minutes) {
+            case MONTH -> date.getYear() + "-" + twoDigits(date.getMonthValue());
+            case WEEK ->
+                date.get(IsoFields.WEEK_BASED_YEAR) + "-W" + twoDigits(date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR));
+            case DAY -> date.toString();
+            default -> date + "T" + LocalTime.MIDNIGHT.plusMinutes(boundary) + (isUtc() ? "Z" : "");
+        };
+    }
+
+    private static LocalDate dateOf(long time) {
+        return LocalDate.ofEpochDay(Math.floorDiv(time, DAY));
+    }
+
+    private static String twoDigits(int number) {
+        return (number < 10 ? "0" : "") + number;
+    }
+
+    /** Returns the text that {@link #parse} reads. */
+    @Override
+    public String toString() {
+        String part = minutes % HOUR == 0 ? minutes / HOUR + "h" : minutes + "m";
+        String length = LENGTHS.contains(minutes) ? WORDS.get(LENGTHS.indexOf(minutes)) : part;
+        String time = isUtc()
+                ? ":" + twoDigits(shift)
+                : LocalTime.MIDNIGHT.plusMinutes(shift).toString();
+        String day = switch (minutes) {
+            case MONTH -> (shift / DAY + 1) + ",";
+            case WEEK -> WEEKDAYS.get(shift / DAY) + ",";
+            default -> "";
+        };
+        return shift == 0 ? length : length + "@" + day + time;
+    }
+}

@@ -1,0 +1,45 @@
+package io.flomd.resource;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer to a {@link JobMessage}.
+ *
+ * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
+ */
+public enum JobVerdict {
+    /** The caller may begin an attempt once it holds the lock. */
+    DUE,
+    /** Another caller's attempt at the same run is under way. */
+    RUNNING,
+    /** The caller's own attempt is under way. */
+    STARTED,
+    /** The caller's report is stored. */
+    RECORDED,
+    SUCCEEDED,
+    /** The run has failed or was lost, and the caller may not repeat it. */
+    FAILED,
+    /** An earlier run has not ended. */
+    OVERRUN,
+    /** Another caller on the same host already waits for this run. */
+    HOST_WAITS,
+    /** The table has no room for another job. */
+    AT_LIMIT,
+    REFUSED;
+
+    /** Returns the state in the server's answer. */
+    public String word() {
+        return "job-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns null if the state is not a verdict, as in the answer of an earlier release. */
+    public static @Nullable JobVerdict of(String state) {
+        for (JobVerdict verdict : values()) {
+            if (verdict.word().equals(state)) {
+                return verdict;
+            }
+        }
+        return null;
+    }
+}

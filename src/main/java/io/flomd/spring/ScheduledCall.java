@@ -1,0 +1,87 @@
+package io.flomd.spring;
+
+import io.flomd.client.FlomClient;
+import io.flomd.client.FlomException;
+import io.flomd.client.JobCall;
+import io.flomd.client.LockRequest;
+import io.flomd.client.OncePer;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One call of a method with {@link Locked#oncePer}. It decides which outcome the server records. Not thread-safe. */
+final class ScheduledCall {
+    private static final Logger LOG = LoggerFactory.getLogger(ScheduledCall.class);
+
+    private final JobCall call;
+
+    ScheduledCall(FlomClient client, LockRequest request, OncePer once) {
+        // ServerLog reports outages.
+        this.call = new JobCall(client, request, once, outage -> {});
+    }
+
+    boolean isDue() throws InterruptedException {
+        return logUnless(call.isDue());
+    }
+
+    /** Begins an attempt under the lock. Returns false if the method must be skipped. */
+    boolean begin() throws InterruptedException {
+        boolean hasBegun = logUnless(call.begin());
+        if (hasBegun) {
+            call.warnings().forEach(LOG::warn);
+        }
+        return hasBegun;
+    }
+
+    private boolean logUnless(boolean runs) {
+        if (!runs) {
+            LOG.debug("Skipped: {}", call.describe());
+        }
+        return runs;
+    }
+
+    /**
+     * Records the outcome of a method that has returned. In its caller's transaction, only the commit makes it a
+     * success.
+     */
+    void onReturn(ThreadLocks.Call running, @Nullable Object result) {
+        if (result instanceof Future<?> future && hasFailed(future)) {
+            onFailure(running);
+        } else if (running.runsInCallerTransaction()) {
+            TransactionWatch.beforeRelease(isCommitted -> end(isCommitted ? 0 : JobCall.THROWN));
+        } else if (running.hasCommittedWholly() || running.isHeld()) {
+            end(0);
+        }
+    }
+
+    /** Records a failure, unless the lock is lost. The server records that itself. */
+    void onFailure(ThreadLocks.Call running) {
+        if (running.isHeld()) {
+            end(JobCall.THROWN);
+        }
+    }
+
+    private static boolean hasFailed(Future<?> finished) {
+        try {
+            finished.get();
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        } catch (ExecutionException | CancellationException e) {
+            return true;
+        }
+    }
+
+    /** An exception from here would hide the method's own result, and could cause a retry of finished work. */
+    private void end(int status) {
+        try {
+            call.end(status);
+        } catch (FlomException e) {
+            LOG.error("{}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.flomd.table;
+
+import io.flomd.resource.JobPeriod;
+import io.flomd.resource.RunId;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobRun;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Writes and reads the snapshot records of scheduled jobs. */
+final class JobRecords {
+    private JobRecords() {}
+
+    static void write(JobHistory job, SnapshotWriter out) {
+        JobHistory.Calls calls = job.calls();
+        out.writeByte(TableSnapshot.JOB);
+        out.writeName(job.name());
+        out.writeLong(calls.firstMillis());
+        out.writeLong(calls.lastMillis());
+        out.writeOptional(calls.period() == null ? null : calls.period().toString());
+        out.writeLong(calls.overdueMillis());
+        out.writeInt(job.runs().size());
+        job.runs().forEach(run -> writeRun(run, out));
+        out.writeInt(job.dropped().size());
+        job.dropped().forEach(id -> writeId(id, out));
+        out.writeLong(job.successMillis());
+    }
+
+    static JobHistory read(SnapshotReader in) {
+        return new JobHistory(
+                in.readName(),
+                new JobHistory.Calls(
+                        in.readLong(),
+                        in.readLong(),
+                        in.readBoolean() ? JobPeriod.parse(in.readText()) : null,
+                        in.readLong()),
+                readList(in, JobRecords::readRun),
+                readList(in, JobRecords::readId),
+                in.readLong());
+    }
+
+    /** Writes nothing if the place is null. */
+    static void writePlace(JobWaiters.@Nullable Place place, SnapshotWriter out) {
+        if (place != null) {
+            out.writeByte(TableSnapshot.JOB_WAITER);
+            out.writeName(place.job());
+            writeId(place.run(), out);
+        }
+    }
+
+    static void readPlace(LockTable table, Session lease, SnapshotReader in) {
+        table.jobs.waiters.add(lease, in.readName(), readId(in));
+    }
+
+    private static void writeRun(JobRun run, SnapshotWriter out) {
+        writeId(run.id(), out);
+        out.writeInt(run.attempt());
+        out.writeText(run.holder().name());
+        out.writeId(run.holder().lease());
+        out.writeLong(run.holder().request());
+        out.writeLong(run.holder().caller());
+        out.writeLong(run.holder().sinceMicros());
+        out.writeLong(run.startMillis());
+        out.writeLong(run.endMillis());
+        out.writeText(run.outcome().name());
+        out.writeInt(run.status());
+    }
+
+    private static JobRun readRun(SnapshotReader in) {
+        return new JobRun(
+                readId(in),
+                in.readInt(),
+                new JobRun.Holder(in.readText(), in.readId(), in.readLong(), in.readLong(), in.readLong()),
+                in.readLong(),
+                in.readLong(),
+                JobRun.Outcome.valueOf(in.readText()),
+                in.readInt());
+    }
+
+    private static void writeId(RunId id, SnapshotWriter out) {
+        out.writeInt(id.minutes());
+        out.writeLong(id.boundary());
+        out.writeText(id.name());
+    }
+
+    private static RunId readId(SnapshotReader in) {
+        return new RunId(in.readInt(), in.readLong(), in.readText());
+    }
+
+    private static <T> List<T> readList(SnapshotReader in, Function<SnapshotReader, T> item) {
+        List<T> items = new ArrayList<>();
+        for (int left = in.readCount(); left > 0; left--) {
+            items.add(item.apply(in));
+        }
+        return List.copyOf(items);
+    }
+}

@@ -1,0 +1,305 @@
+package io.flomd.table;
+
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobVerdict;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.RunId;
+import io.flomd.table.collection.Items;
+import io.flomd.table.model.JobAnswer;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobRun;
+import io.flomd.table.model.JobRun.Outcome;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.TableLimit;
+import io.flomd.text.TimeWithUnit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of scheduled jobs, and the rules that decide whether a caller runs its job.
+ *
+ * <p>Callers exclude each other with an ordinary lock. The holder asks to begin an attempt, and reports the outcome
+ * before it releases the lock. If the lock ends first, the attempt is recorded as lost in the same command, so the next
+ * holder always sees an outcome.
+ *
+ * <p>Calendars need the time of day, which the table's own time follows only slowly and never backwards. Each message
+ * therefore comes with the time of the server that received it. The public methods only read.
+ */
+public final class Jobs {
+    /** Maximum number of jobs. Together they may also use at most half of {@link TableLimit#TABLE_BYTES}. */
+    public static final int MAX_JOBS = 10_000;
+
+    public static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofMinutes(10);
+
+    /** A full history with the longest texts. It is counted from the start, so that a known job is never refused. */
+    static final long JOB_BYTES = 1_000 + 600L * JobHistory.MAX_RUNS;
+
+    final JobWaiters waiters;
+
+    private final LockTable table;
+    private final NavigableMap<ResourceName, JobHistory> byName = new TreeMap<>();
+    private final Map<SessionId, Set<ResourceName>> runningByLease = new TreeMap<>();
+    private long bytes;
+
+    Jobs(LockTable table) {
+        this.table = table;
+        this.waiters = new JobWaiters(table);
+    }
+
+    /** Returns the job, or null if it is unknown or has expired. */
+    public @Nullable JobHistory find(ResourceName name, long nowMillis) {
+        JobHistory job = byName.get(name);
+        return job == null || job.isExpired(nowMillis) ? null : job;
+    }
+
+    /** Returns the jobs that have not expired, in the order of their names. */
+    public List<JobHistory> list(long nowMillis) {
+        List<JobHistory> jobs = new ArrayList<>(byName.values());
+        jobs.removeIf(job -> job.isExpired(nowMillis));
+        return jobs;
+    }
+
+    /** Returns the answer to a message that the table has applied. It stays valid if other commands came in between. */
+    public JobAnswer answer(LeaseKey key, JobMessage message, long nowMillis) {
+        JobHistory job = find(message.job(), nowMillis);
+        JobRun own = job == null ? null : ownAttempt(job, key, message);
+        if (message.step().isReport()) {
+            return own == null
+                    ? JobAnswer.refused("it has no record of the start of this run")
+                    : new JobAnswer(JobVerdict.RECORDED, own);
+        } else if (own != null) {
+            return new JobAnswer(own.isRunning() ? JobVerdict.STARTED : JobVerdict.FAILED, own);
+        }
+        String wrongTime = checkTime(message, nowMillis);
+        if (wrongTime != null) {
+            return JobAnswer.refused(wrongTime);
+        } else if (job == null && !hasRoomFor(message.job())) {
+            return new JobAnswer(
+                    JobVerdict.AT_LIMIT,
+                    "it has " + byName.size() + " jobs and no room for another; the limits are " + MAX_JOBS
+                            + " jobs and half of flom.locking.max-table-bytes",
+                    null);
+        }
+        JobAnswer answer = decide(job == null ? JobHistory.empty(message.job(), nowMillis) : job, message, nowMillis);
+        Lease lease = table.leases.find(key);
+        return lease != null && mustWait(message, answer) && waiters.isTakenByOther(lease.session, message)
+                ? new JobAnswer(
+                        JobVerdict.HOST_WAITS,
+                        "another caller on this host is already waiting, and " + answer.reason(),
+                        answer.holder())
+                : answer;
+    }
+
+    private static boolean mustWait(JobMessage message, JobAnswer answer) {
+        return message.step() == JobMessage.Step.WAIT
+                && (answer.verdict() == JobVerdict.DUE || answer.verdict() == JobVerdict.RUNNING);
+    }
+
+    private static @Nullable String checkTime(JobMessage message, long nowMillis) {
+        long allowed = MAX_CLOCK_DIFFERENCE.toMillis();
+        if (message.clockMillis() < nowMillis - allowed || message.clockMillis() > nowMillis + allowed) {
+            return "the caller's clock shows " + Instant.ofEpochSecond(message.clockMillis() / 1_000)
+                    + " and the server's " + Instant.ofEpochSecond(nowMillis / 1_000) + "; they may differ by at most "
+                    + TimeWithUnit.of(allowed);
+        }
+        return JobHistory.isInFuture(message.run(), nowMillis)
+                ? "the period " + message.run() + " has not begun"
+                : null;
+    }
+
+    private static JobAnswer decide(JobHistory job, JobMessage message, long nowMillis) {
+        RunId id = message.run();
+        JobRun success = job.success(id);
+        JobRun last = job.lastAttempt(id);
+        JobRun running = job.running();
+        if (success != null) {
+            return new JobAnswer(JobVerdict.SUCCEEDED, success);
+        } else if (last != null && last.isRunning()) {
+            return new JobAnswer(JobVerdict.RUNNING, last);
+        } else if (last != null && last.attempt() > message.retries()) {
+            return new JobAnswer(JobVerdict.FAILED, last);
+        } else if (last == null && job.mayHaveDropped(id, nowMillis)) {
+            return JobAnswer.refused(
+                    "the period " + id + " is older than the " + JobHistory.MAX_RUNS + " runs that it remembers");
+        } else if (running != null && !running.id().isAfter(id)) {
+            return new JobAnswer(JobVerdict.OVERRUN, running);
+        }
+        return new JobAnswer(JobVerdict.DUE, "the run for " + id + " is still due", null);
+    }
+
+    private static @Nullable JobRun ownAttempt(JobHistory job, LeaseKey key, JobMessage message) {
+        return job.latest(run -> run.holder().caller() == message.caller()
+                && run.holder().lease().equals(key.session()));
+    }
+
+    void apply(LeaseCommand.TellJob command) {
+        JobMessage message = command.message();
+        long nowMillis = command.wallMillis();
+        if (message.step().isReport()) {
+            report(command);
+            return;
+        }
+        JobHistory job = checkTime(message, nowMillis) == null ? noteCall(message, nowMillis) : null;
+        Lease lease = table.leases.find(command.key());
+        if (job == null || lease == null) {
+            return;
+        }
+        waiters.remove(lease.session.id);
+        JobAnswer answer = answer(command.key(), message, nowMillis);
+        if (mustWait(message, answer)) {
+            waiters.add(lease.session, message.job(), message.run());
+        } else if (message.step() == JobMessage.Step.BEGIN
+                && answer.verdict() == JobVerdict.DUE
+                && job.running() == null) {
+            begin(job, lease, message, nowMillis);
+        }
+    }
+
+    /** Returns the updated job, or null if it is new and does not fit. */
+    private @Nullable JobHistory noteCall(JobMessage message, long nowMillis) {
+        JobHistory known = find(message.job(), nowMillis);
+        if (known == null) {
+            for (JobHistory other : List.copyOf(byName.values())) {
+                if (other.isExpired(nowMillis)) {
+                    forget(other.name());
+                }
+            }
+            if (!hasRoomFor(message.job())) {
+                return null;
+            }
+        }
+        JobHistory job =
+                (known == null ? JobHistory.empty(message.job(), nowMillis) : known).calledBy(message, nowMillis);
+        put(job);
+        return job;
+    }
+
+    private void begin(JobHistory job, Lease lease, JobMessage message, long nowMillis) {
+        for (Lease.Request request : lease.requests.descendingMap().values()) {
+            if (request.status() == LeaseStatus.HELD
+                    && Items.any(
+                            table.leases.views.statusOf(request).locks(),
+                            lock -> lock.mode() == LockMode.EX && job.name().isSameOrBelow(lock.name()))) {
+                JobRun last = job.lastAttempt(message.run());
+                JobRun.Holder holder = new JobRun.Holder(
+                        lease.session.info.displayName(),
+                        lease.session.id,
+                        request.number(),
+                        message.caller(),
+                        table.state.nowMicros);
+                put(job.with(new JobRun(
+                        message.run(),
+                        last == null ? 1 : last.attempt() + 1,
+                        holder,
+                        nowMillis,
+                        0,
+                        Outcome.RUNNING,
+                        0)));
+                return;
+            }
+        }
+    }
+
+    /** Stores an outcome. A holder that was taken for lost may still report, because only it knows what happened. */
+    private void report(LeaseCommand.TellJob command) {
+        JobMessage message = command.message();
+        JobHistory job = byName.get(message.job());
+        JobRun own = job == null ? null : ownAttempt(job, command.key(), message);
+        if (job != null && own != null && (own.isRunning() || own.outcome() == Outcome.LOST)) {
+            Outcome byStatus = message.status() == 0 ? Outcome.SUCCEEDED : Outcome.FAILED;
+            put(job.replacing(
+                    own,
+                    message.step() == JobMessage.Step.CANCEL
+                            ? own.ended(Outcome.NOT_STARTED, 0, command.wallMillis())
+                            : own.ended(byStatus, message.status(), command.wallMillis())));
+        }
+    }
+
+    /** Notices the holders and waiters that a command has removed. */
+    void onEffects(List<LockEffect> effects) {
+        for (int i = 0; (!runningByLease.isEmpty() || !waiters.isEmpty()) && i < effects.size(); i++) {
+            LockEffect effect = effects.get(i) instanceof LockEffect.OfPart part ? part.effect() : effects.get(i);
+            if (effect instanceof LockEffect.Released released) {
+                onLockEnded(released.session(), released.request());
+            } else if (effect instanceof LockEffect.Kept kept) {
+                onLockEnded(kept.session(), kept.request());
+            } else if (effect instanceof LockEffect.WaitEnded ended) {
+                waiters.onWaitEnded(ended.session(), ended.resource());
+            } else if (effect instanceof LockEffect.SessionEnded ended) {
+                waiters.remove(ended.session());
+            }
+        }
+    }
+
+    private void onLockEnded(SessionId lease, long request) {
+        for (ResourceName name : List.copyOf(runningByLease.getOrDefault(lease, Set.of()))) {
+            JobHistory job = Objects.requireNonNull(byName.get(name));
+            JobRun run = Objects.requireNonNull(job.running());
+            if (run.holder().request() == request) {
+                long elapsedMillis = (table.state.nowMicros - run.holder().sinceMicros()) / 1_000;
+                put(job.replacing(run, run.ended(Outcome.LOST, 0, run.startMillis() + elapsedMillis)));
+            }
+        }
+    }
+
+    /** Removes a job, unless it is running. */
+    void forget(ResourceName name) {
+        JobHistory job = byName.get(name);
+        if (job != null && job.running() == null) {
+            byName.remove(name);
+            count(-bytesOf(name));
+        }
+    }
+
+    void put(JobHistory job) {
+        JobHistory before = byName.put(job.name(), job);
+        count(before == null ? bytesOf(job.name()) : 0);
+        JobRun ended = before == null ? null : before.running();
+        if (ended != null) {
+            runningByLease.computeIfPresent(ended.holder().lease(), (lease, names) -> {
+                names.remove(job.name());
+                return names.isEmpty() ? null : names;
+            });
+        }
+        JobRun running = job.running();
+        if (running != null) {
+            runningByLease
+                    .computeIfAbsent(running.holder().lease(), lease -> new TreeSet<>())
+                    .add(job.name());
+        }
+    }
+
+    Collection<JobHistory> all() {
+        return byName.values();
+    }
+
+    private boolean hasRoomFor(ResourceName name) {
+        return byName.size() < MAX_JOBS
+                && bytes + bytesOf(name) <= table.state.limits.get(TableLimit.TABLE_BYTES) / 2
+                && table.memory.hasRoomFor(bytesOf(name));
+    }
+
+    private static long bytesOf(ResourceName name) {
+        return JOB_BYTES + name.bytesAsText().length();
+    }
+
+    private void count(long change) {
+        bytes += change;
+        table.memory.add(change);
+    }
+}

@@ -1,0 +1,62 @@
+package io.flomd.table.model;
+
+import io.flomd.resource.RunId;
+import java.time.Instant;
+import java.util.Locale;
+
+/**
+ * One attempt at a run of a scheduled job. Times are milliseconds since the epoch.
+ *
+ * @param attempt 1 for the first attempt at this run
+ * @param endMillis 0 while it runs
+ * @param status the exit status if it has succeeded or failed, and otherwise 0
+ */
+public record JobRun(
+        RunId id, int attempt, Holder holder, long startMillis, long endMillis, Outcome outcome, int status) {
+    /**
+     * The caller that makes an attempt.
+     *
+     * @param request the number of the lease's request that holds the job's lock
+     * @param sinceMicros the table's time at the start, which can differ from the time of day
+     */
+    public record Holder(String name, SessionId lease, long request, long caller, long sinceMicros) {}
+
+    public enum Outcome {
+        RUNNING,
+        SUCCEEDED,
+        FAILED,
+        /** The lock ended before the holder reported an outcome. */
+        LOST,
+        /** The work could not be started. This uses up no attempt. */
+        NOT_STARTED;
+
+        public String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    public JobRun ended(Outcome how, int exitStatus, long atMillis) {
+        return new JobRun(id, attempt, holder, startMillis, Math.max(startMillis, atMillis), how, exitStatus);
+    }
+
+    public boolean isRunning() {
+        return outcome == Outcome.RUNNING;
+    }
+
+    public long durationMillis(long nowMillis) {
+        return Math.max(0, (isRunning() ? nowMillis : endMillis) - startMillis);
+    }
+
+    /** Tells another caller what has become of this attempt. */
+    public String describe() {
+        String what = switch (outcome) {
+            case RUNNING -> "has been running since ";
+            case SUCCEEDED -> "succeeded at ";
+            case FAILED -> "failed with status " + status + " at ";
+            case LOST -> "lost its lock without reporting an outcome at ";
+            case NOT_STARTED -> "could not be started at ";
+        };
+        return (attempt > 1 ? "attempt " + attempt + " of " : "") + "the run for " + id + " " + what
+                + Instant.ofEpochSecond((isRunning() ? startMillis : endMillis) / 1_000);
+    }
+}

@@ -1,0 +1,165 @@
+package io.flomd.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.access.AccessRules;
+import io.flomd.server.TestServer;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
+import io.flomd.testing.MostlyWaits;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@MostlyWaits
+class JobCallTest {
+    private static final LockRequest JOB = LockRequest.ofText("/nightly");
+    private static final OncePer DAILY = OncePer.period("day").inZone(ZoneOffset.UTC);
+    private static final long MIDNIGHT = Instant.parse("2026-12-30T00:00:00Z").toEpochMilli();
+    private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private final List<FlomClient> clients = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final AtomicInteger runs = new AtomicInteger();
+    private TestServer server = new TestServer(
+            TestServer.settings("127.0.0.1"), () -> MIDNIGHT * 1_000, LIMITS, ZoneOffset.UTC, (command, effects) -> {});
+
+    @AfterEach
+    void stop() {
+        clients.forEach(FlomClient::close);
+        threads.shutdownNow();
+        server.close();
+    }
+
+    private FlomClient client(long afterMidnightMillis) {
+        FlomClient client = new FlomClient(
+                ClientSettings.builder(
+                                ServerAddress.tcp("127.0.0.1", server.address().getPort()))
+                        .lease(LIMIT)
+                        .build(),
+                ClientObserver.NONE,
+                () -> MIDNIGHT + afterMidnightMillis);
+        clients.add(client);
+        return client;
+    }
+
+    private boolean run(FlomClient client, OncePer once) throws InterruptedException {
+        return client.runOnce(JOB, once, lock -> runs.incrementAndGet());
+    }
+
+    private Future<Boolean> waiter(OncePer once) {
+        FlomClient client = client(0);
+        Future<Boolean> result = threads.submit(() -> run(client, once));
+        await().atMost(LIMIT).until(() -> server.engine.query(table -> table.isAwaited(JOB.resource())));
+        return result;
+    }
+
+    @Test
+    void waiterLearnsOfSuccessAndSecondWaiterOfItsHostIsRefused() throws Exception {
+        List<Future<Boolean>> waiters = new ArrayList<>();
+        assertThat(client(0).runOnce(JOB, DAILY, lock -> {
+                    waiters.add(waiter(DAILY));
+                    assertThatThrownBy(() -> run(client(0), DAILY))
+                            .isInstanceOf(LockNotAcquiredException.class)
+                            .hasMessageContaining("already waiting");
+                }))
+                .isTrue();
+        assertThat(waiters.get(0)).succeedsWithin(LIMIT).isEqualTo(false);
+        assertThat(runs).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void waiterReportsOrRepeatsLostRun(int retries) throws Exception {
+        FlomClient holder = client(0);
+        assertThat(new JobCall(holder, JOB, DAILY, outage -> {}).acquire()).isNotNull();
+        Future<Boolean> waiter = waiter(DAILY.withRetries(retries));
+        holder.close();
+        if (retries == 0) {
+            assertThatThrownBy(waiter::get)
+                    .cause()
+                    .isInstanceOf(JobFailedException.class)
+                    .hasMessageContaining("the run for 2026-12-30 lost its lock");
+        } else {
+            assertThat(waiter).succeedsWithin(LIMIT).isEqualTo(true);
+        }
+        assertThat(runs).hasValue(retries);
+    }
+
+    @Test
+    void exceptionIsRecordedAsFailure() {
+        assertThatThrownBy(() -> client(0).runOnce(JOB, DAILY, lock -> {
+                    throw new IOException("disk full");
+                }))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> run(client(0), DAILY)).hasMessageContaining("failed with status 1");
+    }
+
+    @Test
+    void hungRunFailsItsWaiterAtTheEndOfThePeriodAndLaterCallersAtOnce() throws Exception {
+        client(-60_000).runOnce(JOB, DAILY, lock -> {
+            assertThatThrownBy(() -> run(client(-5_001), DAILY))
+                    .isInstanceOf(LockNotAcquiredException.class)
+                    .hasMessageContaining("the run for 2026-12-29 has been running");
+            assertThatThrownBy(() -> run(client(0), DAILY))
+                    .isInstanceOf(JobFailedException.class)
+                    .hasMessageContaining("so the run for 2026-12-30 cannot start");
+        });
+        assertThat(run(client(0), DAILY)).isTrue();
+    }
+
+    @Test
+    void manualRunDelaysTheJobButNotTheNewsOfItsSuccess() throws Exception {
+        HeldLock manual = client(0).acquire(JOB);
+        Future<Boolean> waiter = waiter(DAILY);
+        manual.release();
+        assertThat(waiter).succeedsWithin(LIMIT).isEqualTo(true);
+        client(0).acquire(JOB);
+        assertThat(run(client(0), DAILY)).isFalse();
+    }
+
+    @Test
+    void threadsOfOneClientRunEachJobOnce() throws Exception {
+        FlomClient client = client(0);
+        List<Callable<Boolean>> calls = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            LockRequest job = LockRequest.ofText("/job/" + i % 10);
+            calls.add(() -> client.runOnce(job, DAILY, lock -> runs.incrementAndGet()));
+        }
+        assertThat(threads.invokeAll(calls)).allSatisfy(call -> assertThat(call).succeedsWithin(LIMIT));
+        assertThat(runs).hasValue(10);
+    }
+
+    @Test
+    void clockThatIsAYearAheadIsNamed() {
+        assertThatThrownBy(() -> run(client(Duration.ofDays(365).toMillis()), DAILY))
+                .hasMessageContainingAll("2027-12-30", "2026-12-30", "at most 10m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, deny what=shutdown, until all nodes run flomd 1.2.0", "6, deny what=lock, an access rule denies it"
+    })
+    void serverExplainsRefusalAndRecordsNothing(int level, String rule, String reason) {
+        server.close();
+        server = new TestServer(level, LIMITS, AccessRules.of(List.of(rule)), (command, effects) -> {});
+        assertThatThrownBy(() -> run(client(0), DAILY)).hasMessageContaining(reason);
+        assertThat(server.applied).noneMatch(LeaseCommand.TellJob.class::isInstance);
+    }
+}

@@ -1,0 +1,135 @@
+package io.flomd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.client.JobFailedException;
+import io.flomd.client.LockLostException;
+import io.flomd.resource.ResourceName;
+import io.flomd.server.TestServer;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobRun;
+import io.flomd.table.model.JobRun.Outcome;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.support.TransactionTemplate;
+
+class ScheduledCallTest {
+    /** A zone in which it is about noon, so that no test crosses midnight. */
+    private final ZoneOffset zone =
+            ZoneOffset.ofHours(12 - LocalTime.now(ZoneOffset.UTC).getHour());
+
+    private final TestServer server = new TestServer(Instance.LEASES);
+    private final AtomicInteger runs = new AtomicInteger();
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class))
+            .withConfiguration(Starter.configurations())
+            .withPropertyValues(
+                    "flom.client.server=127.0.0.1:" + server.address().getPort(),
+                    "zone=" + ZoneId.ofOffset("GMT", zone))
+            .withBean(Reports.class);
+
+    static class Reports {
+        @Scheduled(cron = "-", zone = "${zone}")
+        @Locked(value = "/report", oncePer = "day", retries = 1, overdueAfter = "84h")
+        public Integer write(Supplier<Integer> work) {
+            return work.get();
+        }
+    }
+
+    static class Kept {
+        @Locked(value = "/report", oncePer = "day", keepFor = "1h")
+        public void write() {}
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private JobHistory job() {
+        return server.engine.query(table -> table.jobs().find(ResourceName.of("/report"), 0));
+    }
+
+    @Test
+    void otherCallsSkipWhileTheMethodRunsAndAfterItsSuccess() {
+        runner.run(context -> {
+            Reports reports = context.getBean(Reports.class);
+            reports.write(() -> {
+                assertThat(CompletableFuture.supplyAsync(() -> reports.write(runs::incrementAndGet))
+                                .join())
+                        .isNull();
+                return runs.incrementAndGet();
+            });
+            assertThat(reports.write(runs::incrementAndGet)).isNull();
+        });
+        assertThat(runs).hasValue(1);
+        assertThat(job().runs().get(0).id()).hasToString(LocalDate.now(zone).toString());
+        assertThat(job().calls().overdueMillis()).isEqualTo(Duration.ofHours(84).toMillis());
+    }
+
+    @Test
+    void exceptionAndLossUseUpAttempts() {
+        runner.run(context -> {
+            Reports reports = context.getBean(Reports.class);
+            assertThatThrownBy(() -> reports.write(() -> {
+                        throw new IllegalStateException("no data");
+                    }))
+                    .hasMessage("no data");
+            await().atMost(Instance.LIMIT)
+                    .until(() -> server.view().resources().stream()
+                            .allMatch(lock -> lock.holders().isEmpty()));
+            assertThatThrownBy(() -> reports.write(() -> {
+                        Instance.revokeAll(server);
+                        while (LockedScope.isHeld()) {
+                            LockSupport.parkNanos(1_000_000);
+                        }
+                        return 0;
+                    }))
+                    .isInstanceOf(LockLostException.class);
+            assertThatThrownBy(() -> reports.write(runs::incrementAndGet)).isInstanceOf(JobFailedException.class);
+        });
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.LOST, Outcome.FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callersTransactionDecidesTheOutcome(boolean commits) {
+        TransactionTemplate transactions =
+                new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+        runner.run(context -> transactions.executeWithoutResult(transaction -> {
+            context.getBean(Reports.class).write(runs::incrementAndGet);
+            assertThat(job().running()).isNotNull();
+            if (!commits) {
+                transaction.setRollbackOnly();
+            }
+        }));
+        assertThat(job().runs())
+                .extracting(JobRun::outcome)
+                .containsExactly(commits ? Outcome.SUCCEEDED : Outcome.FAILED);
+    }
+
+    @Test
+    void keepTimeIsRefusedAtStartup() {
+        runner.withBean(Kept.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("cannot have a keep time"));
+    }
+}

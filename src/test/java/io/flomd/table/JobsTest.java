@@ -1,0 +1,225 @@
+package io.flomd.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobMessage.Step;
+import io.flomd.resource.JobPeriod;
+import io.flomd.resource.JobVerdict;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.RunId;
+import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobRun;
+import io.flomd.table.model.JobRun.Outcome;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
+import io.flomd.table.timestamp.TableZone;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the rules of scheduled jobs. Each command passes through the codec, and the table through a snapshot. */
+class JobsTest {
+    private static final ResourceName JOB = ResourceName.of("/nightly");
+    private static final long DAY = 86_400_000;
+    private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
+
+    private LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
+    private long now = Instant.parse("2026-12-29T03:00:00Z").toEpochMilli();
+    private long callers;
+
+    private void apply(LockCommand command) {
+        table.apply(CommandCodec.read(CommandCodec.write(command)));
+        long bytes = table.bytes();
+        table = LockTable.restore(table.segments());
+        assertThat(table.bytes()).isEqualTo(bytes);
+    }
+
+    private JobHistory job() {
+        return table.jobs().find(JOB, now);
+    }
+
+    private final class Caller {
+        final LeaseKey key = new LeaseKey(++callers << 8, 1);
+        ResourceName name = JOB;
+        RunId run = new RunId(1440, now / DAY * 1440, "");
+        long skew;
+        int retries;
+
+        Caller(String host) {
+            apply(new LeaseCommand.Open(
+                    key,
+                    0,
+                    new SessionInfo("tcp", "192.0.2.7:1", null, null, "root@" + host + " job[" + callers + "]", 0),
+                    1_000_000));
+        }
+
+        JobMessage message(Step step, int status) {
+            return new JobMessage(step, name, JobPeriod.parse("day"), run, 1, now + skew, retries, 2 * DAY, status);
+        }
+
+        JobVerdict tell(Step step) {
+            return tell(message(step, 0));
+        }
+
+        JobVerdict tell(JobMessage message) {
+            apply(new LeaseCommand.TellJob(key, 0, now, message));
+            return table.jobs().answer(key, message, now).verdict();
+        }
+
+        JobVerdict begin(LockMode mode) {
+            apply(new LeaseCommand.Acquire(
+                    key, 1, 0, new AcquireRequest(name, mode, 0, true, true, 0), new LockTimes(0, 500_000, 0)));
+            return tell(Step.BEGIN);
+        }
+
+        void run(Step end, int status) {
+            assertThat(begin(LockMode.EX)).isEqualTo(JobVerdict.STARTED);
+            assertThat(tell(message(end, status))).isEqualTo(JobVerdict.RECORDED);
+            apply(new LeaseCommand.End(key, 0));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"release", "close", "hold time", "revocation", "recovery"})
+    void recordsLostRunHoweverItsLockEndsAndAcceptsOnlyItsHoldersLateReport(String how) {
+        Caller holder = new Caller("a");
+        holder.begin(LockMode.EX);
+        apply(
+                switch (how) {
+                    case "release" -> new LeaseCommand.Release(holder.key, 1, 0, false);
+                    case "close" -> new LeaseCommand.End(holder.key, 0);
+                    case "hold time" -> new LockCommand.Tick(0, 500_000, true);
+                    case "revocation" -> new LockCommand.RevokeLock(holder.key.session(), JOB, 1, 0, "test");
+                    default -> new LockCommand.Recover(0);
+                });
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.LOST);
+        Caller other = new Caller("b");
+        assertThat(other.tell(Step.END)).isEqualTo(JobVerdict.REFUSED);
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.FAILED);
+        holder.tell(Step.END);
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.SUCCEEDED);
+    }
+
+    @Test
+    void beginsNoAttemptWithoutTheExclusiveLock() {
+        assertThat(new Caller("a").begin(LockMode.PR)).isEqualTo(JobVerdict.DUE);
+        assertThat(new Caller("b").begin(LockMode.EX)).isEqualTo(JobVerdict.DUE);
+        assertThat(job().runs()).isEmpty();
+    }
+
+    @Test
+    void failuresToStartUseNeitherAttemptsNorHistory() {
+        new Caller("a").run(Step.CANCEL, 0);
+        new Caller("a").run(Step.CANCEL, 0);
+        assertThat(job().hasFailed()).isTrue();
+        new Caller("b").run(Step.END, 3);
+        Caller retry = new Caller("c");
+        assertThat(retry.tell(Step.CHECK)).isEqualTo(JobVerdict.FAILED);
+        retry.retries = 1;
+        retry.begin(LockMode.EX);
+        assertThat(job().runs()).extracting(JobRun::attempt).containsExactly(2, 1, 1);
+        assertThat(job().hasFailed()).isFalse();
+    }
+
+    @Test
+    void givesEachHostOnePlaceToWait() {
+        new Caller("a").begin(LockMode.EX);
+        Caller first = new Caller("b");
+        assertThat(first.tell(Step.WAIT)).isEqualTo(JobVerdict.RUNNING);
+        assertThat(first.tell(Step.WAIT)).isEqualTo(JobVerdict.RUNNING);
+        assertThat(new Caller("b").tell(Step.WAIT)).isEqualTo(JobVerdict.HOST_WAITS);
+        assertThat(new Caller("a").tell(Step.WAIT)).isEqualTo(JobVerdict.RUNNING);
+        apply(new LeaseCommand.End(first.key, 0));
+        assertThat(new Caller("b").tell(Step.WAIT)).isEqualTo(JobVerdict.RUNNING);
+    }
+
+    @Test
+    void onlyAnEarlierRunIsAnOverrun() {
+        Caller yesterday = new Caller("west");
+        now += DAY;
+        new Caller("a").begin(LockMode.EX);
+        assertThat(yesterday.tell(Step.CHECK)).isEqualTo(JobVerdict.DUE);
+        now += DAY;
+        assertThat(new Caller("b").tell(Step.CHECK)).isEqualTo(JobVerdict.OVERRUN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600000, DUE", "-600000, DUE", "600001, REFUSED", "-600001, REFUSED"})
+    void refusesCallerWhoseClockIsFarOff(long skew, JobVerdict verdict) {
+        Caller caller = new Caller("a");
+        caller.skew = skew;
+        assertThat(caller.tell(Step.CHECK)).isEqualTo(verdict);
+        assertThat(job() == null).isEqualTo(verdict == JobVerdict.REFUSED);
+    }
+
+    @Test
+    void refusesPeriodWhoseRecordWasDropped() {
+        Caller late = new Caller("late");
+        runDays(JobHistory.MAX_RUNS);
+        assertThat(late.tell(Step.CHECK)).isEqualTo(JobVerdict.SUCCEEDED);
+        runDays(1);
+        assertThat(job().runs()).hasSize(JobHistory.MAX_RUNS);
+        assertThat(late.tell(Step.CHECK)).isEqualTo(JobVerdict.REFUSED);
+    }
+
+    @Test
+    void runsFromATimeWhenAllClocksWereAheadBlockNothing() {
+        now += 365 * DAY;
+        runDays(JobHistory.MAX_RUNS + 1);
+        now -= 365 * DAY;
+        runDays(JobHistory.MAX_RUNS + 2);
+        assertThat(job().successMillis()).isEqualTo(now - DAY);
+    }
+
+    private void runDays(int days) {
+        for (int day = 0; day < days; day++, now += DAY) {
+            new Caller("a").run(Step.END, 0);
+        }
+    }
+
+    @Test
+    void retiredJobIsOverdueAndThenExpiresAndMakesRoom() {
+        table = new LockTable(LIMITS.with(TableLimit.TABLE_BYTES, 3 * Jobs.JOB_BYTES), TableZone.UTC, 1);
+        new Caller("a").run(Step.END, 0);
+        now += 2 * DAY;
+        assertThat(job().isOverdue(now)).isFalse();
+        assertThat(job().isOverdue(now + 1)).isTrue();
+        now += JobHistory.EXPIRY.toMillis();
+        Caller other = new Caller("a");
+        other.name = ResourceName.of("/other");
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.AT_LIMIT);
+        now++;
+        assertThat(job()).isNull();
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.DUE);
+    }
+
+    @Test
+    void refusesOnlyNewJobsAtTheLimit() {
+        for (int i = 1; i < Jobs.MAX_JOBS; i++) {
+            table.jobs.put(JobHistory.empty(ResourceName.of("/job" + i), now));
+        }
+        new Caller("a").run(Step.END, 0);
+        Caller other = new Caller("a");
+        other.name = ResourceName.of("/other");
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.AT_LIMIT);
+        apply(new LockCommand.ForgetJob(JOB, 0));
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.DUE);
+    }
+
+    @Test
+    void recordsNothingBelowTableLevel6() {
+        table = new LockTable(LockTable.LEVEL_5, LIMITS, TableZone.UTC, 1);
+        new Caller("a").begin(LockMode.EX);
+        assertThat(job()).isNull();
+    }
+}
