@@ -54,6 +54,8 @@ final class Patience {
     private final Limits limits;
     private final @Nullable LockRequest request;
     private final long nodeNanos;
+    /** The time that the first round gets for connecting, in addition to a short answer timeout. */
+    private final long connectNanos;
     /** When the request times out, or {@link Times#NEVER}. */
     final long deadlineNanos;
 
@@ -79,8 +81,12 @@ final class Patience {
         this.limits = limits;
         this.request = request;
         this.nodeNanos = Times.nanos(settings.nodeTimeout());
+        boolean mayWait = request != null && request.mayWait();
+        this.connectNanos = mayWait && limits.answer < Times.MAX_NANOS && settings.hasShortAnswerTimeout()
+                ? Times.nanos(settings.connectTimeout())
+                : 0;
         this.deadlineNanos = deadline == null ? Times.NEVER : deadline;
-        this.sinceNanos = request != null && request.mayWait() ? nowNanos : startNanos;
+        this.sinceNanos = mayWait ? nowNanos : startNanos;
     }
 
     boolean isQueued() {
@@ -105,6 +111,7 @@ final class Patience {
             return Times.earlier(deadlineNanos, sinceNanos + Math.max(limits.reconnect, nodeNanos));
         }
         long limit = isOnlySilence() ? limits.answer : Math.max(limits.search, limits.answer);
+        limit += latest == null ? connectNanos : 0;
         long floor = sinceNanos + Failover.MIN_ATTEMPT_NANOS;
         return Times.earlier(Times.hasPassed(deadlineNanos, floor) ? floor : deadlineNanos, sinceNanos + limit);
     }

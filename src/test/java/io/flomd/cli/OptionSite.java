@@ -82,7 +82,6 @@ final class OptionSite implements AutoCloseable {
                 MulticastPort=%d
                 Lifespan=0
                 [Network]
-                ReconnectTimeout=0
                 DiscoveryTimeout=%d
                 ReconnectTimeout=0
                 [Monitor]

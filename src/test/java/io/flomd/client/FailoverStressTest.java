@@ -114,7 +114,15 @@ class FailoverStressTest {
     }
 
     private void lockOnce(FlomClient client, LockRequest request) throws InterruptedException {
-        Optional<HeldLock> lock = client.tryAcquire(request);
+        long startNanos = System.nanoTime();
+        Optional<HeldLock> lock = Optional.empty();
+        try {
+            lock = client.tryAcquire(request);
+        } catch (FlomException e) {
+            // A wait in which no node has answered ends with an exception, but never before its time.
+            assertThat(FailureKind.of(e).isOutage()).as("%s", e).isTrue();
+            assertThat((System.nanoTime() - startNanos) / 1_000_000).isGreaterThanOrEqualTo(request.waitLimitMillis());
+        }
         if (lock.isEmpty()) {
             late.incrementAndGet();
             return;
@@ -124,7 +132,7 @@ class FailoverStressTest {
             lock.get().release();
         } catch (FlomException lost) {
             // The node has stopped meanwhile. The client must notice that the lock is lost.
-            await().atMost(PATIENCE).until(() -> !lock.get().isHeld());
+            await().atMost(PATIENCE).until(lock.get()::isHeld, isHeld -> !isHeld);
         }
     }
 }

@@ -370,7 +370,8 @@ class FlomClientTest {
                 FlomClient badPort = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", 70_000)));
                 FlomClient badHost =
                         new FlomClient(ClientSettings.of(new ServerAddress.Tcp("no-such-host.invalid", 1)))) {
-            assertThatThrownBy(() -> client.tryAcquire(REQUEST.waitingAtMost(Duration.ofMillis(100))))
+            assertThatThrownBy(() -> client.tryAcquire(
+                            REQUEST.waitingAtMost(client.settings().nodeTimeout())))
                     .isInstanceOf(ServerUnavailableException.class)
                     .hasMessageContaining("127.0.0.1:" + port);
             assertThatThrownBy(() -> badPort.acquire(REQUEST))
