@@ -4,7 +4,7 @@ const http = require('./builtins.js').http;
 const https = require('./builtins.js').https;
 const { startTimeout } = require('./time.js');
 
-/** @import { IncomingMessage, OutgoingHttpHeaders } from 'node:http' */
+/** @import { ClientRequest, OutgoingHttpHeaders } from 'node:http' */
 /** @import { Problem } from './errors.js' */
 
 /**
@@ -76,16 +76,7 @@ class Server {
     if (background) request.once('socket', (socket) => socket.unref());
     const cancelTimeout = startTimeout(timeoutMs, () => request.destroy(new Error('timed out')));
     try {
-      /** @type {IncomingMessage} */
-      const response = await new Promise((resolve, reject) => {
-        request.on('response', resolve).on('error', reject).end(body);
-      });
-      let text = '';
-      for await (const chunk of response.setEncoding('utf8')) {
-        text += chunk;
-        if (text.length > MAX_RESPONSE_LENGTH) break;
-      }
-      const status = response.statusCode ?? 0;
+      const { status, text } = await responseTo(request.end(body));
       if (status === MISDIRECTED_REQUEST) return { status, failure: UNKNOWN_HOST };
       const answer = parse(text);
       return answer ? { status, answer } : { status, failure: `status ${status}, which is not a flomd response` };
@@ -99,6 +90,27 @@ class Server {
       cancelTimeout();
     }
   }
+}
+
+/**
+ * Uses events, because an asynchronous iterator over the body is slower.
+ *
+ * @param {ClientRequest} request
+ * @returns {Promise<{ status: number, text: string }>}
+ */
+function responseTo(request) {
+  return new Promise((resolve, reject) => {
+    request.on('error', reject).on('response', (response) => {
+      let text = '';
+      response.setEncoding('utf8').on('error', reject);
+      response.on('end', () => resolve({ status: response.statusCode ?? 0, text }));
+      response.on('data', (chunk) => {
+        text += chunk;
+        if (text.length > MAX_RESPONSE_LENGTH)
+          response.destroy(new Error(`the response has more than ${MAX_RESPONSE_LENGTH} characters`));
+      });
+    });
+  });
 }
 
 /**

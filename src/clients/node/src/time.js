@@ -50,7 +50,7 @@ class Deadline {
    * @returns {Deadline}
    */
   orLater(other) {
-    return other.remainingMs > this.remainingMs ? other : this;
+    return other.#monotonic > this.#monotonic ? other : this;
   }
 }
 

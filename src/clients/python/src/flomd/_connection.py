@@ -40,10 +40,13 @@ class Connection:
                 return int(status[2])
 
     def body(self) -> bytes:
-        content = b""
-        for piece in self.pieces():
-            content += piece
-            _limit(len(content), MAX_BODY_BYTES)
+        if b"chunked" not in self._head and (length := _LENGTH.search(self._head)):
+            content = self._take(int(length[1]))
+        else:
+            content = b""
+            for piece in self.pieces():
+                content += piece
+                _limit(len(content), MAX_BODY_BYTES)
         self.reusable = self.reusable and not self._buffer
         return content
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import codecs
+import functools
 import os
 import re
 import ssl
@@ -11,6 +12,7 @@ from pathlib import Path
 _TOKEN = re.compile("[!-~]+")
 
 
+@functools.lru_cache(1)
 def clean_token(text: str) -> str:
     token = text.removeprefix("\ufeff").strip()
     if not _TOKEN.fullmatch(token):

@@ -20,7 +20,6 @@ class HeldLock:
     Attributes:
         token: The fencing token, which is greater than those of all earlier holders.
         elements: The granted elements of a pool; empty for other locks.
-        lost: An event that is set when the lock is lost.
     """
 
     def __init__(self, request: Request) -> None:
@@ -32,7 +31,6 @@ class HeldLock:
         self._released = threading.Lock()
         self.token: int = int(answer["token"])
         self.elements: tuple[str, ...] = tuple(answer.get("elements") or answer.get("element", "").split())
-        self.lost = request.lost
         if "warning" in answer:
             log.warning("%s: %s", request.label, answer["warning"])
         if not self.is_held():
@@ -41,6 +39,11 @@ class HeldLock:
 
     def __repr__(self) -> str:
         return f"<HeldLock {self._request.label} token={self.token} held={self.is_held()}>"
+
+    @property
+    def lost(self) -> threading.Event:
+        """An event that is set when the lock is lost."""
+        return self._request.lost
 
     def is_held(self) -> bool:
         """Return whether this process still holds the lock. Reads the clocks, and sends no request.

@@ -154,6 +154,8 @@ class Transport:
         return MAX_DISTANT_CONNECTIONS if self.is_distant() else MAX_CONNECTIONS
 
     def _permit(self) -> threading.Lock:
+        if not self._permits[0].locked():
+            return self._permits[0]
         permits = self._permits[: self._max_connections()]
         for permit in permits:
             if not permit.locked():

@@ -40,7 +40,14 @@ class Claim:
         self.statement: Statement = unknown_statement
         self.hold = NEVER
         self.loss: LockLostError | None = None
-        self.lost = threading.Event()
+        self._events: list[threading.Event] = []
+
+    @property
+    def lost(self) -> threading.Event:
+        """Create the event on demand, because few holders need it. Threads that race all get the first one."""
+        if not self._events:
+            self._events.append(threading.Event())
+        return self._events[0]
 
     def lost_error(self, reason: str, explanation: str, detail: str | None = None) -> LockLostError:
         return LockLostError(f"the lock {self.label} was lost: {explanation}", {"reason": reason, "detail": detail})

@@ -41,7 +41,7 @@ class Deadline:
         return min(self._monotonic - monotonic(), self._wall - wall_clock())
 
     def passed(self) -> bool:
-        return self.remaining() <= 0
+        return monotonic() >= self._monotonic or wall_clock() >= self._wall
 
     def plus(self, seconds: float) -> Deadline:
         later = Deadline.__new__(Deadline)
@@ -49,7 +49,7 @@ class Deadline:
         return later
 
     def or_later(self, other: Deadline) -> Deadline:
-        return other if other.remaining() > self.remaining() else self
+        return other if other._monotonic > self._monotonic else self
 
 
 class Signal:
