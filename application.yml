@@ -323,7 +323,7 @@ management:
   endpoints:
     web:
       exposure:
-        include: health,info,sbom,prometheus,metrics,flomconf,locks
+        include: health,info,sbom,prometheus,metrics,flomconf,locks,unsecured
   info:
     git:
       # Show the full commit ID, so that the running version can be rebuilt.

@@ -10,7 +10,7 @@ set -euo pipefail
 system=$(realpath -m "$1")
 shared=$(realpath "$2")
 
-packages='systemd-sysv,default-jre-headless,needrestart'
+packages='systemd-sysv,default-jre-headless,needrestart,curl'
 if ! grep -qsx "$packages" "$system.complete"; then
     # shellcheck disable=SC1091
     release=$(. /etc/os-release && echo "$VERSION_CODENAME")

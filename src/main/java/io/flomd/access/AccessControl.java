@@ -38,7 +38,8 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
         ResourceName resource = request.resource();
         LockMode mode = request.mode();
         AcquireOptions options = request.options();
-        return allows(subject, AccessAction.LOCK, resource, mode)
+        return !subject.hasRemovedToken()
+                && allows(subject, AccessAction.LOCK, resource, mode)
                 && (!request.mayWait() || allows(subject, AccessAction.WAIT, resource, mode))
                 && (!request.mayCreate() || allows(subject, AccessAction.CREATE, resource, mode))
                 && (options.priority() == 0 || allows(subject, AccessAction.PRIORITY, resource, mode))
@@ -53,6 +54,9 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
 
     /** Whether the request is allowed. If a rule denies the request, the listener is notified. */
     public boolean allows(AccessRequest request) {
+        if (request.subject().hasRemovedToken()) {
+            return false;
+        }
         AccessDecision first = rules.decide(request);
         if (isDryRun && !first.allowed()) {
             listener.onDenied(request, first.rule(), true);

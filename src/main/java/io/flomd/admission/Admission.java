@@ -54,6 +54,14 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
                         new LockTimes(terms.waitMillis * 1_000, terms.holdMillis * 1_000, terms.keepMillis * 1_000));
     }
 
+    /** Decides whether a client may open a lease, or renew it in that way. Returns null if it may. */
+    public @Nullable Verdict ofOpening(AccessSubject subject, LeaseKey lease) {
+        if (subject.hasRemovedToken() && !engine.query(table -> table.knowsLease(lease, 0))) {
+            return new Verdict.TokenRemoved();
+        }
+        return engine.isRefusedWhileDraining(lease, 0) ? new Verdict.Draining() : null;
+    }
+
     private @Nullable Verdict refusal(
             AccessSubject subject,
             AcquireRequest request,
@@ -62,7 +70,7 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
             boolean isDraining) {
         for (AcquireRequest lock : request.locks()) {
             if (isNew && !access.allowsLock(subject, lock)) {
-                return new Verdict.Denied(lock);
+                return subject.hasRemovedToken() ? new Verdict.TokenRemoved() : new Verdict.Denied(lock);
             }
         }
         String unsupported = engine.whyUnsupported(submitted);

@@ -20,6 +20,11 @@ public sealed interface Verdict {
     /** An access rule denies this lock of the request. */
     record Denied(AcquireRequest lock) implements Verdict {}
 
+    /** The client's token has been removed, so it may begin nothing new. */
+    record TokenRemoved() implements Verdict {
+        public static final String REASON = "the token has been removed from the server";
+    }
+
     /** The cluster has not reached the table level that the request needs. */
     record Unsupported(String reason) implements Verdict {}
 

@@ -68,8 +68,9 @@ public record ClientSettings(
         if (clientToken != null && tls != null) {
             throw new IllegalArgumentException("a client has either a certificate or a token, not both");
         }
-        if (clientToken != null && server instanceof ServerAddress.Multicast) {
-            throw new IllegalArgumentException("a token is never sent to a discovered host; specify the server's name");
+        if (clientToken != null && server instanceof ServerAddress.Multicast group && group.serviceName() == null) {
+            throw new IllegalArgumentException(
+                    "a token is never sent to a discovered host unless its certificate has the service name; specify a service name or the server's name");
         }
         if (reconnectTimeout.isNegative()) {
             throw new IllegalArgumentException("reconnect timeout " + reconnectTimeout + " is negative");

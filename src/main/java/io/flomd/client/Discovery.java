@@ -125,9 +125,9 @@ public final class Discovery {
             socket.send(MessageWriter.encode(new FlomMessage.DiscoverRequest(own)));
             long deadlineNanos = System.nanoTime() + Times.nanos(settings.timeout());
             List<Answer> all = new ArrayList<>();
-            for (Answer next = socket.receive(deadlineNanos);
+            for (Answer next = socket.receive(target, deadlineNanos);
                     next != null && all.size() < MAX_ANSWERS;
-                    next = socket.receive(deadlineNanos)) {
+                    next = socket.receive(target, deadlineNanos)) {
                 all.add(next);
             }
             return all;
@@ -150,9 +150,9 @@ public final class Discovery {
         List<Answer> all = new ArrayList<>();
         Map<String, Answer> usable = new LinkedHashMap<>();
         long deadlineNanos = System.nanoTime() + Times.nanos(settings.timeout());
-        for (Answer next = socket.receive(deadlineNanos);
+        for (Answer next = socket.receive(target, deadlineNanos);
                 next != null && all.size() < MAX_ANSWERS;
-                next = socket.receive(deadlineNanos)) {
+                next = socket.receive(target, deadlineNanos)) {
             observer.onDiscovered(next.server(), next.is(TableIdentity.Kind.TEMPORARY));
             for (Answer earlier : all) {
                 requireSameTable(earlier, next);
@@ -177,7 +177,8 @@ public final class Discovery {
         }
         throw new FlomException(
                 ReturnCode.INVALID_OPTION,
-                problem + "; stop one of them, give each its own multicast group, or specify the server's address");
+                problem + "; stop one of them, give each its own multicast group, or specify the server's address"
+                        + ". To be safe from other servers, give yours a service name that no other has (flom.discovery.service-name), and its clients the same name (--service-name)");
     }
 
     /**

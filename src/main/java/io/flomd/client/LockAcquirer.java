@@ -176,6 +176,7 @@ final class LockAcquirer {
      */
     private @Nullable Grant requestOn(Connection connection, LockRequest request, Attempts attempts)
             throws InterruptedException, ConnectionEndedException, NoAnswerException {
+        boolean wasShared = pool.isShared(connection);
         // After any unexpected failure, close the connection, because that reliably withdraws the request.
         boolean mustClose = true;
         try {
@@ -199,7 +200,7 @@ final class LockAcquirer {
             mustClose = returnAfterRefusal(connection, isShared, request, e);
             if (scope == Scope.SERVER) {
                 throw new ConnectionEndedException(ConnectionEnd.draining(connection.server()));
-            } else if (scope == Scope.CONNECTION && isShared) {
+            } else if (scope == Scope.CONNECTION && (isShared || wasShared)) {
                 return null;
             }
             throw e;

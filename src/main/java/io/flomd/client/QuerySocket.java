@@ -130,10 +130,10 @@ final class QuerySocket implements Closeable {
     }
 
     /**
-     * Returns the next valid answer, or null if none arrives by the deadline. An answer that is already waiting is
-     * returned even after the deadline, so that a client on a busy host misses none.
+     * Returns the next valid answer that the target accepts, or null if none arrives by the deadline. An answer that is
+     * already waiting is returned even after the deadline, so that a client on a busy host misses none.
      */
-    Discovery.@Nullable Answer receive(long deadlineNanos) {
+    Discovery.@Nullable Answer receive(ServerAddress.Multicast target, long deadlineNanos) {
         try {
             do {
                 socket.setSoTimeout((int) Math.max(
@@ -145,7 +145,7 @@ final class QuerySocket implements Closeable {
                 socket.receive(received);
                 long arrivedNanos = System.nanoTime();
                 FlomMessage.DiscoverAnswer message = parse(received);
-                if (message != null) {
+                if (message != null && target.accepts(message.table())) {
                     return new Discovery.Answer(
                             locate(message, received.getAddress()),
                             message.table(),

@@ -48,7 +48,7 @@ final class TlsHandshake {
     /**
      * Performs the handshake and returns the encrypted transport.
      *
-     * @param host the name that the certificate must match, if host names are checked
+     * @param host the host to which the client has connected
      * @throws FlomException with the same return code as the original FLoM client; the connection is then closed
      */
     TcpTransport over(TcpTransport tcp, String host, Duration limit) {
@@ -56,7 +56,7 @@ final class TlsHandshake {
             Material identity = identity();
             ServerTrust trust = new ServerTrust(identity.trust);
             try {
-                SSLSocket socket = socket(tcp, host, identity, trust);
+                SSLSocket socket = socket(tcp, expectedName(host), identity, trust);
                 socket.startHandshake();
                 PeerNames names = peer(tcp.server(), socket);
                 TcpTransport secured = tcp.with(socket, names);
@@ -77,6 +77,13 @@ final class TlsHandshake {
             observer.onHandshakeFailed(tcp.server());
             throw e;
         }
+    }
+
+    /** Returns the name that the certificate must match. Anyone can put a host name into a discovery answer. */
+    private String expectedName(String host) {
+        return settings.server() instanceof ServerAddress.Multicast group && group.serviceName() != null
+                ? group.serviceName()
+                : host;
     }
 
     private SSLSocket socket(TcpTransport tcp, String host, Material identity, ServerTrust trust) throws IOException {

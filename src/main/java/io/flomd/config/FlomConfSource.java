@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,9 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     /** Maps each server key of flom.conf to its flomd setting, in the order in which FLoM prints the keys. */
     static final Map<FlomConfKey, FlomKey> PROPERTIES = properties();
 
+    /** Also has the keys that FLoM lacks, and that a copy of an earlier application.yml may therefore lack. */
+    private static final Map<FlomConfKey, FlomKey> WITH_EXTENSIONS = withExtensions();
+
     private static final Set<FlomConfKey> TLS_FILES =
             EnumSet.of(FlomConfKey.TLS_CERTIFICATE, FlomConfKey.TLS_PRIVATE_KEY, FlomConfKey.TLS_CA_CERTIFICATE);
 
@@ -69,6 +73,14 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
             }
         }
         return properties;
+    }
+
+    private static Map<FlomConfKey, FlomKey> withExtensions() {
+        Map<FlomConfKey, FlomKey> all = new EnumMap<>(PROPERTIES);
+        all.put(
+                FlomConfKey.SERVICE_NAME,
+                Objects.requireNonNull(FlomKey.find(ConfigurationPropertyName.of("flom.discovery.service-name"))));
+        return all;
     }
 
     @Override
@@ -113,10 +125,11 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     private static void insert(MutablePropertySources sources, Map<String, OriginTrackedValue> values) {
         List<PropertySource<?>> fullLists =
                 sources.stream().filter(FlomConfSource::isFullList).toList();
-        for (FlomKey key : PROPERTIES.values()) {
+        for (FlomKey key : WITH_EXTENSIONS.values()) {
             String name = key.name().toString();
             if (fullLists.stream()
-                    .anyMatch(list -> !key.defaultText().equals(String.valueOf(list.getProperty(name))))) {
+                    .anyMatch(list -> list.containsProperty(name)
+                            && !key.defaultText().equals(String.valueOf(list.getProperty(name))))) {
                 values.remove(name);
             }
         }
@@ -139,7 +152,7 @@ final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     private static Map<String, OriginTrackedValue> values(FlomConf conf) throws FlomConfException {
         Map<String, OriginTrackedValue> values = new LinkedHashMap<>();
         boolean isTls = demandsTls(conf);
-        for (Map.Entry<FlomConfKey, FlomKey> mapping : PROPERTIES.entrySet()) {
+        for (Map.Entry<FlomConfKey, FlomKey> mapping : WITH_EXTENSIONS.entrySet()) {
             FlomConfKey key = mapping.getKey();
             FlomConf.Entry entry = conf.entry(key);
             Object value = value(conf, key);

@@ -87,6 +87,8 @@ public final class FlomProperties {
      * How the server replies to multicast discovery queries.
      *
      * @param enabled Whether the server replies to discovery queries.
+     * @param serviceName Name of this lock service, the same on all nodes of a cluster. Clients that are given the name
+     *     ignore all other servers.
      * @param advertisedAddress Host name or address that the server announces to clients. By default, the server
      *     announces the address that it listens on.
      * @param maxDatagramsPerSecond Maximum number of datagrams read per second. The kernel buffers or drops the rest.
@@ -96,6 +98,9 @@ public final class FlomProperties {
     @ConfigurationProperties("flom.discovery")
     public record Discovery(
             @DefaultValue("true") boolean enabled,
+
+            @DefaultValue("") @AllowedText(TextRule.SERVICE_NAME)
+            String serviceName,
 
             @DefaultValue("") @AllowedText(TextRule.HOST_OR_EMPTY)
             String advertisedAddress,

@@ -33,6 +33,7 @@ import io.flomd.web.MalformedRequestFilter;
 import io.flomd.web.ManagementPath;
 import io.flomd.web.RequestTargetEncoder;
 import io.flomd.web.ThrottledExecutor;
+import io.flomd.web.credential.AcceptedTokens;
 import io.flomd.web.credential.CredentialFilter;
 import io.flomd.web.credential.LocalOperatorToken;
 import io.flomd.web.credential.LoopbackTrust;
@@ -54,10 +55,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
+import org.springframework.boot.actuate.endpoint.EndpointFilter;
 import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.web.ExposableWebEndpoint;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.reactor.netty.NettyServerCustomizer;
@@ -73,6 +78,7 @@ import org.springframework.security.oauth2.server.resource.authentication.Reacti
 import org.springframework.web.reactive.function.server.RouterFunction;
 import org.springframework.web.reactive.function.server.RouterFunctions;
 import org.springframework.web.reactive.function.server.ServerResponse;
+import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.netty.resources.LoopResources;
@@ -105,6 +111,13 @@ class HttpConfiguration {
     @Bean
     RouterFunction<ServerResponse> lockRoutes(LockEngine engine, EngineClock clock, Scheduler listingScheduler) {
         return new LockRoutes(engine, clock, listingScheduler).functions();
+    }
+
+    /** With Actuator at the root, its endpoint would hide the route {@code /locks}, which offers the same and more. */
+    @Bean
+    EndpointFilter<ExposableWebEndpoint> locksRouteFirst(ManagementPath path, ConfigurableEnvironment environment) {
+        boolean isShared = path.isRoot() && ManagementPortType.get(environment) == ManagementPortType.SAME;
+        return endpoint -> !isShared || !endpoint.getRootPath().equals("locks");
     }
 
     /** Answers HEAD requests for the console's start page. Spring itself answers only GET requests for that page. */
@@ -151,7 +164,11 @@ class HttpConfiguration {
     /** Limits HTTP connections. This also applies to the management port, see {@link ManagementHttpConfiguration}. */
     @Bean
     NettyServerCustomizer httpConnections(
-            FlomProperties.Http http, EffectiveLimits.FileDescriptorBudget descriptors, Meters meters) {
+            FlomProperties.Http http,
+            EffectiveLimits.FileDescriptorBudget descriptors,
+            TlsProperties tls,
+            UnsecuredClients unsecured,
+            Meters meters) {
         meters.registerLimit("max-http-connections", descriptors.forHttp());
         meters.registerLimit("idle-timeout");
         HttpConnectionLimiter connections = new HttpConnectionLimiter(
@@ -164,6 +181,9 @@ class HttpConfiguration {
         return server -> server.doOnChannelInit((observer, channel, peer) -> {
             connections.watch(channel);
             targets.watch(channel);
+            if (tls.allowPlaintext().contains(TlsProperties.HTTP)) {
+                PlaintextHttp.allow(channel, unsecured);
+            }
         });
     }
 
@@ -274,15 +294,30 @@ class HttpConfiguration {
     }
 
     @Bean
-    Tokens tokens(FlomProperties.Admin admin, @Nullable NamedClients clients, LocalOperatorToken localOperatorToken) {
+    Tokens tokens(
+            FlomProperties.Admin admin,
+            @Nullable NamedClients clients,
+            LocalOperatorToken localOperatorToken,
+            Meters meters) {
         List<Tokens.Source> sources = new ArrayList<>();
         sources.add(Tokens.Source.ofHost(localOperatorToken));
         add(sources, Role.OPERATOR, admin.operatorToken(), admin.operatorTokenFile());
         add(sources, Role.CLIENT, admin.clientToken(), admin.clientTokenFile());
         add(sources, Role.READER, admin.readerToken(), admin.readerTokenFile());
-        Tokens tokens = new Tokens(sources, clients);
+        meters.registerLimit("max-removed-tokens");
+        Tokens tokens =
+                new Tokens(sources, clients, new AcceptedTokens(() -> meters.limitReached("max-removed-tokens")));
         tokens.reload();
         return tokens;
+    }
+
+    /** Only the lock port keeps a client's identity between requests, and it accepts tokens only with TLS. */
+    @Bean(destroyMethod = "dispose")
+    @Nullable
+    Disposable tokenRemovalWatch(Tokens tokens, TlsProperties tls) {
+        return tls.isOn()
+                ? Schedulers.single().schedulePeriodically(tokens::findRemoved, 1, 1, TimeUnit.SECONDS)
+                : null;
     }
 
     private static void add(List<Tokens.Source> sources, Role role, String token, String file) {

@@ -61,10 +61,18 @@ class ListenerConfiguration {
         return tls.isOn() ? serverTls(tls, bundles, meters, Clock.systemUTC()) : null;
     }
 
+    @Bean
+    UnsecuredClients unsecuredClients(TlsProperties tls, Meters meters) {
+        meters.gauge(LockMeters.TLS_PLAINTEXT_ALLOWED).set(tls.allowPlaintext().isEmpty() ? 0 : 1);
+        return new UnsecuredClients(meters, Clock.systemUTC());
+    }
+
     /** Makes the certificate's bundle available before the HTTP server looks for it. */
     @Bean
     @DependsOn("serverTls")
-    WebServerFactoryCustomizer<WebServerFactory> httpTls(Environment environment, SslBundles bundles) {
+    WebServerFactoryCustomizer<WebServerFactory> httpTls(
+            TlsProperties tls, Environment environment, SslBundles bundles) {
+        ServerTls.checkPlaintextHttp(tls, environment);
         return factory -> ServerTls.checkHttp(environment, bundles);
     }
 
@@ -93,6 +101,7 @@ class ListenerConfiguration {
             TlsProperties tls,
             FlomProperties.Lease leases,
             ObjectProvider<CredentialFilter> credentials,
+            UnsecuredClients unsecured,
             @Nullable ReloadingTls<SslContext> certificate) {
         return new ServerSettings(
                 daemon.unicastAddress(),
@@ -117,7 +126,9 @@ class ListenerConfiguration {
                                 tls.needsClientCertificate()
                                         ? null
                                         : new ServerSettings.Tokens(
-                                                credentials.getObject()::identifyClient, tls.needsToken())),
+                                                credentials.getObject()::identifyClient, tls.needsToken()),
+                                tls.allowPlaintext().contains(TlsProperties.LOCKS),
+                                (address, program) -> unsecured.onConnected(TlsProperties.LOCKS, address, program)),
                 new ServerSettings.PerSource(
                         server.maxConnectionsPerSource(),
                         server.maxHandshakesPerSource(),
@@ -244,7 +255,7 @@ class ListenerConfiguration {
                 settings,
                 () -> discoverableAddress(server, cluster),
                 new TableClaim(
-                        () -> cluster == null ? inMemory : cluster.table(),
+                        () -> named(cluster == null ? inMemory : cluster.table(), discovery.serviceName()),
                         server::address,
                         // The drain is looked up lazily, because Spring would otherwise stop the responder before the
                         // drain.
@@ -256,6 +267,10 @@ class ListenerConfiguration {
                 LockMeters.DISCOVERY_OTHER_TABLES,
                 () -> responder.status().otherTables().size());
         return responder;
+    }
+
+    private static @Nullable TableIdentity named(@Nullable TableIdentity table, String service) {
+        return table == null || service.isEmpty() ? table : new TableIdentity(table.id(), table.kind(), service);
     }
 
     /**

@@ -91,6 +91,7 @@ class ObservabilityConfiguration {
     LockServiceHealth flomHealthIndicator(
             FlomProperties.Daemon daemon,
             FlomServer server,
+            TlsProperties tlsSettings,
             @Nullable ReloadingTls<SslContext> tls,
             @Nullable DiscoveryResponder discovery,
             @Nullable ClusterNode cluster) {
@@ -101,7 +102,7 @@ class ObservabilityConfiguration {
                     server.port(),
                     bound != null,
                     server.isDraining(),
-                    tls == null ? null : tls.status(),
+                    tls == null ? null : tls.status().withPlaintext(tlsSettings.allowPlaintext()),
                     discovery == null ? null : discovery.status(),
                     cluster == null ? null : cluster.report());
         });

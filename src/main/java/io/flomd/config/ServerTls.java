@@ -65,6 +65,24 @@ final class ServerTls implements ApplicationContextInitializer<ConfigurableAppli
         }
     }
 
+    /** Refuses HTTP settings that cannot work beside plain text, or that plain text would bypass. */
+    static void checkPlaintextHttp(TlsProperties tls, Environment environment) {
+        if (!tls.allowPlaintext().contains(TlsProperties.HTTP)) {
+            return;
+        }
+        Binder settings = Binder.get(environment);
+        if (settings.bind("server.http2.enabled", Boolean.class).orElse(false)) {
+            throw new StartException(
+                    "flom.tls.allow-plaintext = http does not work with HTTP/2; set server.http2.enabled to false while clients change to TLS");
+        }
+        for (String prefix : List.of("server.ssl", "management.server.ssl")) {
+            if (settings.bindOrCreate(prefix, Ssl.class).getClientAuth() == Ssl.ClientAuth.NEED) {
+                throw new StartException("flom.tls.allow-plaintext = http would admit clients that " + prefix
+                        + ".client-auth = need refuses; remove one of them");
+            }
+        }
+    }
+
     static SslContext contextOf(TlsProperties tls, ReloadingTls.Identity identity) {
         if (tls.needsClientCertificate()) {
             identity.requireAuthorities();

@@ -101,6 +101,11 @@ record StartReport(
         if (!environment.getProperty("spring.main.register-shutdown-hook", Boolean.class, true)) {
             LOG.warn("with spring.main.register-shutdown-hook = false, a signal stops the server without a drain");
         }
+        if (!tls.allowPlaintext().isEmpty()) {
+            LOG.warn(
+                    "flom.tls.allow-plaintext = {}: clients without TLS are still served, on the lock port without a token. Remove the setting when the Actuator endpoint unsecured lists no current client",
+                    String.join(",", tls.allowPlaintext()));
+        }
         if (tls.needsToken() && !environment.getProperty("server.ssl.enabled", Boolean.class, true)) {
             LOG.warn("with server.ssl.enabled = false, HTTP clients send their tokens in plain text");
         }

@@ -5,6 +5,7 @@ import io.flomd.admin.api.LockApi.ServiceFacts.Environment;
 import io.flomd.resource.ResourceName;
 import io.flomd.text.TextFileDecoder;
 import io.flomd.web.credential.Tokens;
+import io.flomd.wire.TableIdentity;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -21,6 +22,9 @@ enum TextRule {
     MULTICAST_GROUP(
             "empty (no discovery), or a multicast address (224.0.0.0/4 or ff00::/8)",
             text -> text.isEmpty() || IpNetwork.isMulticastAddress(text)),
+    SERVICE_NAME(
+            "empty (none), or " + TableIdentity.SERVICE_NAMES,
+            text -> text.isEmpty() || TableIdentity.isServiceName(text)),
     IP_NETWORK("IP addresses and networks such as 192.0.2.0/24, separated by commas", IpNetwork::isNetwork),
     INTERFACE(
             "empty (all), or an interface name of at most 15 characters",
@@ -34,6 +38,7 @@ enum TextRule {
     TOKEN_FOLDER("auto, empty (no local token), or the path of a directory", TextRule::isPath),
     BUNDLE("empty (none), or the name of a bundle under spring.ssl.bundle", text -> text.equals(text.strip())),
     CLIENT_AUTH("need, token or none", text -> text.matches("need|token|none")),
+    PLAINTEXT_PORT("locks, http, or both, separated by a comma", text -> text.matches("locks|http")),
     TRANSPORT("epoll or io_uring", text -> text.equals("epoll") || text.equals("io_uring")),
     DEADLOCKS("end, report or ignore", text -> text.matches("end|report|ignore")),
     /**

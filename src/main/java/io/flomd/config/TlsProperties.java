@@ -3,6 +3,7 @@ package io.flomd.config;
 import io.flomd.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.hibernate.validator.constraints.time.DurationMax;
 import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     too.
  * @param reloadInterval Interval at which the server checks the three PEM files for changes. Changes apply to new
  *     connections.
+ * @param allowPlaintext Ports that also serve clients without TLS, as they did before TLS was enabled. Set this only
+ *     while the clients of a running installation change to TLS.
  */
 @ConfigurationProperties("flom.tls")
 public record TlsProperties(
@@ -35,7 +38,13 @@ public record TlsProperties(
         String clientAuth,
 
         @DefaultValue("5s") @DurationMin(millis = 100) @DurationMax(hours = 1)
-        Duration reloadInterval) {
+        Duration reloadInterval,
+
+        @DefaultValue({}) @AllowedText(TextRule.PLAINTEXT_PORT)
+        List<String> allowPlaintext) {
+    static final String LOCKS = "locks";
+    static final String HTTP = "http";
+
     boolean isOn() {
         return !bundle.isEmpty() || files() != null;
     }
@@ -76,6 +85,10 @@ public record TlsProperties(
             throw new StartException(
                     "flom.tls.bundle = " + bundle
                             + " conflicts with flom.tls.certificate, private-key and ca-certificate; use either the bundle or the files");
+        }
+        if (!allowPlaintext.isEmpty() && !isOn()) {
+            throw new StartException("flom.tls.allow-plaintext = " + String.join(",", allowPlaintext)
+                    + " has no effect without TLS; set flom.tls.certificate and private-key, or remove it");
         }
         if (checkPeerId && !(isOn() && needsClientCertificate())) {
             throw new StartException("flom.tls.check-peer-id = true requires client certificates; set it to false,"

@@ -55,7 +55,9 @@ public enum FlomConfKey {
     /** A flomd extension: whether flom refuses a server whose certificate is for another host. */
     TLS_CHECK_HOST_NAME("TLS", "TlsCheckHostName", Kind.YES_NO),
     /** A flomd extension: the file with the client's token. */
-    TOKEN_FILE("TLS", "TokenFile", Kind.TEXT);
+    TOKEN_FILE("TLS", "TokenFile", Kind.TEXT),
+    /** A flomd extension: the name of the service that discovery looks for. */
+    SERVICE_NAME("Daemon", "ServiceName", Kind.TEXT);
 
     private static final FlomConfKey[] ALL = values();
 

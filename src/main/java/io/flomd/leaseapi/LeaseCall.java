@@ -59,7 +59,8 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
         return new AccessSubject(
                 NetUtil.createInetAddressFromIpAddressString(caller.address()),
                 false,
-                caller.isKnown() ? List.of(caller.name()) : List.of());
+                caller.isKnown() ? List.of(caller.name()) : List.of(),
+                caller.token());
     }
 
     /**

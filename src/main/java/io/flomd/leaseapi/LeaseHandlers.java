@@ -1,5 +1,7 @@
 package io.flomd.leaseapi;
 
+import io.flomd.admission.Admission;
+import io.flomd.admission.Verdict;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockEngine;
@@ -16,7 +18,7 @@ import org.springframework.http.HttpStatus;
 import reactor.core.publisher.Mono;
 
 /** Opens, renews, shows and ends leases, for clients without a permanent connection. */
-record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters parameters) {
+record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters parameters, Admission admission) {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(30);
     private static final String LEASE = "/lease";
 
@@ -65,7 +67,10 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         String given = request.find(LeaseParameters.SECRET_OR_NONE).orElse(null);
         String made = given == null ? UUID.randomUUID().toString() : null;
         LeaseCall call = LeaseCall.of(engine, clock, request, given == null ? String.valueOf(made) : given);
-        call.checkNotDraining(0);
+        Verdict refusal = admission.ofOpening(call.subject(), call.key());
+        if (refusal != null) {
+            throw LeaseResponses.notAdmitted(refusal);
+        }
         Duration ttl = request.find(parameters.ttl).orElse(null);
         return call.open(ttl == null ? DEFAULT_TTL : ttl, ttl != null)
                 .flatMap(reply -> ClientRequest.lost(call).map(lost -> LeaseResponses.lease(reply, made, lost, null)));

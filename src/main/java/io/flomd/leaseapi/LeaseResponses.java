@@ -37,6 +37,8 @@ record LeaseResponses(EngineClock clock) {
     static ApiProblem notAdmitted(Verdict verdict) {
         if (verdict instanceof Verdict.Invalid invalid) {
             return ApiProblem.parameter(invalid.parameter(), invalid.value() + "ms", invalid.allowed());
+        } else if (verdict instanceof Verdict.TokenRemoved) {
+            return ApiProblem.of(ProblemType.WRONG_TOKEN, Verdict.TokenRemoved.REASON);
         } else if (verdict instanceof Verdict.Denied denied) {
             AcquireRequest lock = denied.lock();
             return ApiProblem.of(

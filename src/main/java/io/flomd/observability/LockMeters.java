@@ -143,6 +143,10 @@ public enum LockMeters implements MeterDocumentation {
             GAUGE,
             "seconds",
             "Expiry of the certificate presented to lock clients, in Unix time (only with TLS)"),
+    TLS_PLAINTEXT_ALLOWED(
+            "flom.tls.plaintext.allowed",
+            GAUGE,
+            "1 while a server with TLS also serves clients without it (flom.tls.allow-plaintext)"),
     TLS_RELOADS(
             "flom.tls.reloads",
             COUNTER,

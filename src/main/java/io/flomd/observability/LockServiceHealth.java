@@ -47,6 +47,9 @@ public final class LockServiceHealth implements HealthIndicator {
         if (tls != null) {
             health.withDetail("certificate", String.valueOf(tls.certificate()))
                     .withDetail("certificateExpires", tls.expiry().toString());
+            if (!tls.plaintextPorts().isEmpty()) {
+                health.withDetail("plaintextAllowed", tls.plaintextPorts());
+            }
         }
     }
 

@@ -13,8 +13,19 @@ public record ServiceStatus(
         @Nullable Tls tls,
         @Nullable Discovery discovery,
         @Nullable Cluster cluster) {
-    /** The service's certificate: the name of its subject, which may be null, and its expiry time. */
-    public record Tls(@Nullable String certificate, Instant expiry) {
+    /**
+     * The service's certificate: the name of its subject, which may be null, and its expiry time.
+     * {@code plaintextPorts} has the ports that also serve clients without TLS.
+     */
+    public record Tls(@Nullable String certificate, Instant expiry, List<String> plaintextPorts) {
+        public Tls(@Nullable String certificate, Instant expiry) {
+            this(certificate, expiry, List.of());
+        }
+
+        public Tls withPlaintext(List<String> ports) {
+            return new Tls(certificate, expiry, ports);
+        }
+
         public String owner() {
             return certificate == null ? "an unnamed owner" : certificate;
         }

@@ -5,6 +5,7 @@ import io.flomd.cluster.ReplicatedStateMachine;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.raft.NodeRecord.State;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -206,7 +207,7 @@ final class MembershipManager {
                 node.closeLog();
             }
         } catch (IOException e) {
-            fatalErrors.onFatalError("the data directory", e);
+            onWriteFailed(e);
         }
     }
 
@@ -238,7 +239,16 @@ final class MembershipManager {
         try {
             directory.markOutlived(successor);
         } catch (IOException e) {
-            fatalErrors.onFatalError("the data directory", e);
+            onWriteFailed(e);
+        }
+    }
+
+    /**
+     * An orderly stop interrupts the threads that write. The file then keeps its previous content, as after a crash.
+     */
+    private void onWriteFailed(IOException cause) {
+        if (!(cause instanceof ClosedByInterruptException)) {
+            fatalErrors.onFatalError("the data directory", cause);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.flomd.server;
 import io.flomd.engine.LockSession;
 import io.flomd.observability.ClientLog;
 import io.flomd.server.ServerListener.Rejection;
+import io.flomd.socket.TlsDetector;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.tls.PeerNames;
 import io.netty.buffer.Unpooled;
@@ -79,23 +80,37 @@ final class AdmissionHandler extends ChannelInboundHandlerAdapter {
         }
         ServerSettings.Tls tls = server.settings.tls();
         if (tls == null || !isTcp(ctx.channel())) {
-            ctx.channel().config().setRecvByteBufAllocator(server.largeReads);
-            admit(ctx, info, ClientIdentity.UNKNOWN, server.answers);
+            admitPlaintext(ctx, info);
             return;
         }
-        startTls(ctx, info, tls);
+        HandshakeTasks tasks = new HandshakeTasks(server.tlsTasks, ctx.channel().eventLoop());
+        if (tls.allowsPlaintext()) {
+            ctx.pipeline().addBefore(ctx.name(), "tls-detector", new TlsDetector(isTls -> {
+                if (isTls) {
+                    startTls(ctx, tls, tasks);
+                } else {
+                    admitPlaintext(ctx, info);
+                }
+            }));
+        } else {
+            startTls(ctx, tls, tasks);
+        }
+        limitHandshake(ctx, info, tasks);
+        ctx.read();
+    }
+
+    private void admitPlaintext(ChannelHandlerContext ctx, SessionInfo info) {
+        ctx.channel().config().setRecvByteBufAllocator(server.largeReads);
+        admit(ctx, info, ClientIdentity.UNKNOWN, server.answers);
     }
 
     /** Starts the TLS handshake. When the handshake succeeds, {@link #userEventTriggered} admits the connection. */
-    private void startTls(ChannelHandlerContext ctx, SessionInfo info, ServerSettings.Tls tls) {
-        HandshakeTasks tasks = new HandshakeTasks(server.tlsTasks, ctx.channel().eventLoop());
+    private void startTls(ChannelHandlerContext ctx, ServerSettings.Tls tls, HandshakeTasks tasks) {
         SslHandler handler = tls.context().get().newHandler(ctx.alloc(), tasks);
         handler.setHandshakeTimeoutMillis(0);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
         ctx.pipeline().addBefore(ctx.name(), "tls-input-end", new InputEndDelay(tasks));
         ctx.pipeline().addBefore(ctx.name(), "tls", handler);
-        limitHandshake(ctx, info, tasks);
-        ctx.read();
     }
 
     private void limitHandshake(ChannelHandlerContext ctx, SessionInfo info, HandshakeTasks tasks) {

@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param names names in the client's certificate, or the name of its token; null if it has neither
  * @param boundToMachine whether the machine id in the client's messages must equal the common name of its certificate
+ * @param token null if the client has presented none
  */
-record ClientIdentity(@Nullable PeerNames names, boolean boundToMachine) {
+record ClientIdentity(@Nullable PeerNames names, boolean boundToMachine, AccessSubject.@Nullable Token token) {
     static final ClientIdentity UNKNOWN = new ClientIdentity(null, false);
+
+    ClientIdentity(@Nullable PeerNames names, boolean boundToMachine) {
+        this(names, boundToMachine, null);
+    }
 
     /** Whether the client may use this machine id. The argument is null if the client sent no id. */
     boolean allowsPeerId(@Nullable String peerId) {
@@ -39,7 +44,7 @@ record ClientIdentity(@Nullable PeerNames names, boolean boundToMachine) {
                 : Stream.concat(Stream.ofNullable(names.commonName()), names.alternativeNames().stream())
                         .toList();
         return new AccessSubject(
-                peer instanceof InetSocketAddress inet ? inet.getAddress() : null, info.isUnix(), principals);
+                peer instanceof InetSocketAddress inet ? inet.getAddress() : null, info.isUnix(), principals, token);
     }
 
     @Nullable

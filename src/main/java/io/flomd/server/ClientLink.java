@@ -41,6 +41,9 @@ interface ClientLink {
     /** Sends a complete message. Does not modify the array or keep it. */
     void send(byte[] message);
 
+    /** Reports the first request of a client that has neither a certificate nor a token. */
+    default void onAnonymous(@Nullable String program) {}
+
     /** Closes the connection and ignores later messages to the client. May be called again with another mode. */
     void close(CloseMode mode);
 

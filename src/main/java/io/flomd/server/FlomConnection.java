@@ -17,6 +17,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -291,6 +292,15 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public SocketAddress peer() {
         return channel.remoteAddress();
+    }
+
+    @Override
+    public void onAnonymous(@Nullable String program) {
+        ServerSettings.Tls tls = server.settings.tls();
+        if (tls != null && peer() instanceof InetSocketAddress peer) {
+            Runnable onClosed = tls.onAnonymous().apply(peer.getAddress(), program);
+            channel.closeFuture().addListener(closed -> onClosed.run());
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.flomd.server;
 
 import io.flomd.access.AccessSubject;
+import io.flomd.admission.Verdict;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobVerdict;
@@ -61,7 +62,7 @@ final class JobRequests {
         AcquireRequest lock = new AcquireRequest(message.job(), LockMode.EX, 0, false, true, 0);
         // A report concerns only the caller's own attempt, and a holder must always be able to finish.
         if (!message.step().isReport() && !context.access().allowsLock(subject, lock)) {
-            return LeaseAnswers.DENIED;
+            return subject.hasRemovedToken() ? Verdict.TokenRemoved.REASON : LeaseAnswers.DENIED;
         }
         return context.engine().query(LockTable::level) < LockTable.LEVEL_6
                 ? "the cluster cannot run jobs once per period until all nodes run flomd 1.2.0 or later"

@@ -1,5 +1,6 @@
 package io.flomd.server;
 
+import io.flomd.access.AccessSubject;
 import io.flomd.engine.LeaseBounds;
 import io.flomd.tls.TlsIdentity;
 import io.netty.handler.ssl.ClientAuth;
@@ -55,19 +56,24 @@ public record ServerSettings(
     }
 
     /**
-     * TLS settings. If TLS is enabled, every TCP connection must start with a handshake.
+     * TLS settings for TCP connections.
      *
      * @param context returns the context for a new connection
      * @param checkPeerId whether a client's machine id must be the common name of its certificate
      * @param givesCommonName whether the machine id in answers is the common name of the server's certificate, if it
      *     has one
      * @param tokens null if all clients have certificates
+     * @param allowsPlaintext whether clients without TLS are served too
+     * @param onAnonymous receives the address and the program of a client that has neither a certificate nor a token,
+     *     and returns what to run when its connection has closed
      */
     public record Tls(
             Supplier<SslContext> context,
             boolean checkPeerId,
             boolean givesCommonName,
-            @Nullable Tokens tokens) {
+            @Nullable Tokens tokens,
+            boolean allowsPlaintext,
+            BiFunction<InetAddress, @Nullable String, Runnable> onAnonymous) {
         /**
          * How long a TLS session can be resumed, in seconds. Resuming skips the certificate check, so a short time
          * keeps clients from reconnecting with a certificate that has expired or is no longer trusted.
@@ -75,7 +81,7 @@ public record ServerSettings(
         private static final int SESSION_SECONDS = 1;
 
         public Tls(Supplier<SslContext> context, boolean checkPeerId, boolean givesCommonName) {
-            this(context, checkPeerId, givesCommonName, null);
+            this(context, checkPeerId, givesCommonName, null, false, (address, program) -> () -> {});
         }
 
         /**
@@ -121,7 +127,8 @@ public record ServerSettings(
     /**
      * How TLS clients without a certificate are identified.
      *
-     * @param verifier returns the name of a token's owner, or fails with a message for the client
+     * @param verifier returns the verified token, or fails with a message for the client
      */
-    public record Tokens(BiFunction<String, InetAddress, CompletableFuture<String>> verifier, boolean areRequired) {}
+    public record Tokens(
+            BiFunction<String, InetAddress, CompletableFuture<AccessSubject.Token>> verifier, boolean areRequired) {}
 }

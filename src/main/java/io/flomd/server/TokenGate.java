@@ -61,13 +61,14 @@ final class TokenGate extends ChannelInboundHandlerAdapter {
         tokens.verifier()
                 .apply(token, ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress())
                 .whenCompleteAsync(
-                        (name, failure) -> {
+                        (verified, failure) -> {
                             if (failure != null) {
                                 deny(ctx, String.valueOf(failure.getMessage()));
                             } else if (ctx.channel().isActive()) {
                                 send(ctx, TokenLines.ACCEPTED);
                                 ctx.pipeline().remove(this);
-                                admit.accept(new ClientIdentity(new PeerNames(name, List.of()), false));
+                                admit.accept(
+                                        new ClientIdentity(new PeerNames(verified.name(), List.of()), false, verified));
                             }
                         },
                         ctx.executor());

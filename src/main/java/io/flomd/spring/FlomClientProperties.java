@@ -40,6 +40,7 @@ import org.springframework.boot.convert.DurationUnit;
  *     no child process or database statement can outlive the process.
  * @param jpaRefresh What a locked call does with JPA entities that have changed since they were read: refresh them
  *     unless that hides a conflict (safe), also adopt new versions and deletions (adopt), or nothing (off).
+ * @param serviceName With multicast, the service name of the server. The client ignores all other servers.
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,
@@ -68,7 +69,8 @@ public record FlomClientProperties(
         @DefaultValue("") String tokenFile,
         @DefaultValue("") String caFile,
         @DefaultValue("false") boolean crashDetection,
-        @DefaultValue("safe") JpaRefresh jpaRefresh) {
+        @DefaultValue("safe") JpaRefresh jpaRefresh,
+        @DefaultValue("") String serviceName) {
     static final String PREFIX = "flom.client";
 
     private static final String MULTICAST = "multicast:";
@@ -84,7 +86,7 @@ public record FlomClientProperties(
         }
     }
 
-    /** Creates properties with the default JPA refresh. */
+    /** Creates properties with the default JPA refresh and without a service name. */
     public FlomClientProperties(
             String server,
             Duration lease,
@@ -117,7 +119,8 @@ public record FlomClientProperties(
                 tokenFile,
                 caFile,
                 crashDetection,
-                JpaRefresh.SAFE);
+                JpaRefresh.SAFE,
+                "");
     }
 
     /** Creates properties without a token and without crash detection. */
@@ -215,13 +218,17 @@ public record FlomClientProperties(
     ServerAddress address() {
         if (server.isBlank()) {
             throw new IllegalArgumentException(PREFIX + ".server is empty; it must name a host");
+        } else if (!serviceName.isBlank() && !server.startsWith(MULTICAST)) {
+            throw new IllegalArgumentException(PREFIX + ".service-name '" + serviceName
+                    + "' has no effect with the server '" + server + "'; use multicast:GROUP, or omit the name");
         } else if (server.startsWith("/")) {
             return new ServerAddress.Unix(Path.of(server));
         } else if (!server.startsWith(MULTICAST)) {
             return hosts(server);
         }
         if (hosts(server.substring(MULTICAST.length())) instanceof ServerAddress.Tcp one) {
-            return new ServerAddress.Multicast(one.host(), one.port());
+            return new ServerAddress.Multicast(
+                    one.host(), one.port(), serviceName.isBlank() ? null : serviceName.strip());
         }
         throw new IllegalArgumentException(PREFIX + ".server '" + server + "' must name only one multicast group");
     }

@@ -14,4 +14,9 @@ public record ManagementPath(String text) {
     public PathPattern below(String pattern) {
         return PathPatternParser.defaultInstance.parse(text.replaceFirst("/+$", "") + pattern);
     }
+
+    /** Whether the endpoints share their base path with the console and the API. */
+    public boolean isRoot() {
+        return text.matches("/*");
+    }
 }

@@ -42,6 +42,7 @@ enum MarkupName {
     WARNING,
     TABLE,
     KIND,
+    SERVICE,
     /**
      * The constants from here to {@code REASON}, and {@code DETACHED}, are attributes of leases; see
      * {@link LeaseRequestAttributes} and {@link LeaseReplyAttributes}.

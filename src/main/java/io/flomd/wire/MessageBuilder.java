@@ -142,7 +142,9 @@ final class MessageBuilder {
                     UNKNOWN_MESSAGE, "unknown message with verb " + verb + " and step " + step);
         }
         String id = text(MarkupName.TABLE);
-        table = id == null ? null : new TableIdentity(id, TableIdentity.Kind.of(text(MarkupName.KIND)));
+        table = id == null
+                ? null
+                : new TableIdentity(id, TableIdentity.Kind.of(text(MarkupName.KIND)), text(MarkupName.SERVICE));
         values.clear();
     }
 

@@ -265,6 +265,9 @@ public final class MessageWriter {
                     .escaped(table.id())
                     .put(MarkupName.KIND.attribute)
                     .escaped(table.kind().word());
+            if (table.service() != null) {
+                sink.put(MarkupName.SERVICE.attribute).escaped(table.service());
+            }
         }
         sink.put(Bytes.ascii("\">"));
     }

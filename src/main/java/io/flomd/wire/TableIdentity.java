@@ -9,8 +9,26 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
  * @param id the same for all nodes of a cluster, and different for all other servers
+ * @param service the name that the operator has given to the service, or null
  */
-public record TableIdentity(String id, Kind kind) {
+public record TableIdentity(String id, Kind kind, @Nullable String service) {
+    /** Describes the valid service names. They have the form of a host name, so that a certificate can contain them. */
+    public static final String SERVICE_NAMES =
+            "a name in the form of a host name, such as production or locks.example.com";
+
+    private static final int MAX_SERVICE_NAME = 253;
+    private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+
+    /** Creates the identity of a server without a service name. */
+    public TableIdentity(String id, Kind kind) {
+        this(id, kind, null);
+    }
+
+    /** Whether the text is one of the {@link #SERVICE_NAMES}. */
+    public static boolean isServiceName(String text) {
+        return text.length() <= MAX_SERVICE_NAME && text.matches(LABEL + "(\\." + LABEL + ")*");
+    }
+
     /** Who serves a lock table. */
     public enum Kind {
         /** One permanent server. */

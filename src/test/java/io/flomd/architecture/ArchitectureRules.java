@@ -106,6 +106,7 @@ public final class ArchitectureRules {
                             "tls",
                             "access",
                             "flomconf",
+                            "socket",
                             "signal",
                             "http",
                             "json",

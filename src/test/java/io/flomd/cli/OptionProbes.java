@@ -216,6 +216,10 @@ final class OptionProbes {
                 MULTICAST_PORT,
                 "=" + at.discoveryPort() + " -A127.0.0.1",
                 starts("multicast-port=" + at.discoveryPort()));
+        setting(
+                Options.SERVICE_NAME,
+                "=production -A127.0.0.1 -P" + at.discoveryPort(),
+                server(new ServerAddress.Multicast("127.0.0.1", at.discoveryPort(), "production")));
         setting(DAEMON_LIFESPAN, "=7s", starts("lifespan=7000"));
         setting(
                 RECONNECT_TIMEOUT,

@@ -10,6 +10,7 @@ import io.flomd.table.model.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
+import io.flomd.wire.TableIdentity;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -107,8 +108,10 @@ final class OptionSite implements AutoCloseable {
     }
 
     private void answerQueries() {
-        byte[] answer = MessageWriter.encode(
-                new FlomMessage.DiscoverAnswer("127.0.0.1", server.address().getPort()));
+        byte[] answer = MessageWriter.encode(new FlomMessage.DiscoverAnswer(
+                "127.0.0.1",
+                server.address().getPort(),
+                new TableIdentity("table", TableIdentity.Kind.SINGLE, "production")));
         DatagramPacket query = new DatagramPacket(new byte[1024], 1024);
         try {
             while (true) {

@@ -97,6 +97,8 @@ class BadConfigurationTest {
                     flom.admin.environment-color       | #b3261      | #b3261e (six digits), red, orange
                     flom.admin.environment-color       | pink         | #b3261e (six digits), red, orange
                     flom.discovery.enabled             | maybe        | true or false
+                    flom.discovery.service-name        | two words    | in the form of a host name
+                    flom.tls.allow-plaintext           | true         | locks, http, or both
                     flom.discovery.advertised-address  | two words    | a host name or an IP address
                     flom.discovery.max-datagrams-per-second | 1000001 | 1 to 1000000
                     flom.discovery.max-replies-per-second | 0         | 1 to 1000000

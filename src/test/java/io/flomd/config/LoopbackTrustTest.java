@@ -1,6 +1,7 @@
 package io.flomd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -44,9 +45,10 @@ class LoopbackTrustTest {
                 assertThat(status(context, "GET /api/v1/resources " + parts[0], parts[1]))
                         .isEqualTo(200);
             }
-            assertThat(output.toString().split(WARNING, -1)).hasSize(2);
-            assertThat(output).contains("flom.admin.trust-loopback=false");
         }
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(output).contains("flom.admin.trust-loopback=false"));
+        assertThat(output.toString().split(WARNING, -1)).hasSize(2);
     }
 
     @Test
@@ -54,7 +56,9 @@ class LoopbackTrustTest {
         try (ConfigurableApplicationContext context = StartTest.start()) {
             assertThat(status(context, "GET /locks HTTP/1.1", "Host: localhost", "X-Forwarded-For: 192.0.2.7"))
                     .isEqualTo(401);
-            assertThat(output).contains(WARNING);
+            // Another thread writes the log output.
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(output).contains(WARNING));
         }
     }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
@@ -75,7 +76,8 @@ class ServerTlsTest {
                 false,
                 "",
                 "need",
-                Duration.ofMillis(100));
+                Duration.ofMillis(100),
+                List.of());
     }
 
     @Test
@@ -115,7 +117,7 @@ class ServerTlsTest {
         TestAuthority authority = new TestAuthority(folder);
         bundles.registerBundle("locks", bundle(authority.files("one")));
         ReloadingTls<SslContext> shown =
-                start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5)));
+                start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5), List.of()));
         assertThat(shown.names().commonName()).isEqualTo("one");
         bundles.updateBundle("locks", bundle(authority.files("two")));
         assertThat(shown.names().commonName()).isEqualTo("two");
@@ -158,7 +160,7 @@ class ServerTlsTest {
             }
         });
         ReloadingTls<SslContext> shown =
-                start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5)));
+                start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5), List.of()));
         await().atMost(PATIENCE).until(() -> "two".equals(shown.names().commonName()));
     }
 
@@ -198,7 +200,8 @@ class ServerTlsTest {
         assertThatThrownBy(() -> start(of(absent)))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("absent cannot be read");
-        assertThatThrownBy(() -> start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5))))
+        assertThatThrownBy(() ->
+                        start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5), List.of())))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("flom.tls.bundle = locks: no such bundle");
     }
@@ -217,7 +220,8 @@ class ServerTlsTest {
             """)
     void rejectsIncompleteOrContradictoryTlsSettings(
             String certificate, String key, String ca, boolean check, String bundle, String auth, String problem) {
-        TlsProperties properties = new TlsProperties(certificate, key, ca, check, bundle, auth, Duration.ofSeconds(5));
+        TlsProperties properties =
+                new TlsProperties(certificate, key, ca, check, bundle, auth, Duration.ofSeconds(5), List.of());
         if (problem == null) {
             properties.check();
         } else {
@@ -229,7 +233,8 @@ class ServerTlsTest {
     void refusesBundleWithoutTruststoreIfClientsNeedCertificates() {
         SslStoreBundle stores = bundle(new TestAuthority(folder).files("one")).getStores();
         bundles.registerBundle("locks", SslBundle.of(SslStoreBundle.of(stores.getKeyStore(), null, null)));
-        assertThatThrownBy(() -> start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5))))
+        assertThatThrownBy(() ->
+                        start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5), List.of())))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("the bundle has no truststore");
     }
@@ -241,7 +246,8 @@ class ServerTlsTest {
                 "locks",
                 SslBundle.of(
                         stores, SslBundleKey.NONE, SslOptions.of(Set.of("TLS_AES_256_GCM_SHA384"), Set.of("TLSv1.3"))));
-        SSLEngine engine = start(new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5)))
+        SSLEngine engine = start(
+                        new TlsProperties("", "", "", false, "locks", "need", Duration.ofSeconds(5), List.of()))
                 .context()
                 .newEngine(ByteBufAllocator.DEFAULT);
         assertThat(engine.getEnabledProtocols()).containsExactly("TLSv1.3");

@@ -61,6 +61,11 @@ final class DebianHost implements AutoCloseable {
         }
     }
 
+    /** Starts shell commands with the programs and files of this machine, in the network of the container. */
+    RunningProcess startInNetwork(String commands) {
+        return RunningProcess.start(commands, List.of("nsenter", "--net", "--target=" + systemd, "sh", "-c", commands));
+    }
+
     /** Shuts the container down gracefully, so that its mounts and control groups are removed. */
     @Override
     public void close() {

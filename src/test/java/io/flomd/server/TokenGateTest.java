@@ -2,6 +2,7 @@ package io.flomd.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.access.AccessSubject;
 import io.flomd.conformance.Rule;
 import io.flomd.tls.PeerNames;
 import io.flomd.wire.TokenLines;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TokenGateTest {
-    private final CompletableFuture<String> verdict = new CompletableFuture<>();
+    private final CompletableFuture<AccessSubject.Token> verdict = new CompletableFuture<>();
     private final List<String> verified = new ArrayList<>();
     private final List<ClientIdentity> admitted = new ArrayList<>();
     private final List<String> rejections = new ArrayList<>();
@@ -49,9 +50,10 @@ class TokenGateTest {
         send("EN secret\n");
         assertThat(verified).containsExactly("secret");
         assertThat(admitted).isEmpty();
-        verdict.complete("shop");
+        verdict.complete(() -> "shop");
         channel.runPendingTasks();
-        assertThat(admitted).containsExactly(new ClientIdentity(new PeerNames("shop", List.of()), false));
+        assertThat(admitted)
+                .containsExactly(new ClientIdentity(new PeerNames("shop", List.of()), false, verdict.join()));
     }
 
     @Test

@@ -98,6 +98,7 @@ public final class CommandSettings {
 
     public int multicastPort = DEFAULT_PORT;
 
+    public @Nullable String serviceName;
     public @Nullable String mountPointVfs;
 
     public final Collection<Integer> ignoredSignals = new TreeSet<>();
@@ -135,6 +136,9 @@ public final class CommandSettings {
 
     /** The value of FLOM_TOKEN, or an empty string. */
     public String token = "";
+
+    /** The value of FLOM_CA_FILE, or null. It never enables TLS by itself. */
+    public @Nullable String caFile;
 
     /** A misspelled TLS key that was found in a configuration file, or null. */
     @Nullable
@@ -252,7 +256,8 @@ public final class CommandSettings {
         }
         Path authority = tlsCaCertificate == null ? null : Path.of(tlsCaCertificate);
         if (tokenFile != null) {
-            return ClientToken.ofFile(authority, Path.of(tokenFile));
+            return ClientToken.ofFile(
+                    authority == null && caFile != null ? Path.of(caFile) : authority, Path.of(tokenFile));
         }
         return authority == null || token.isEmpty() ? null : ClientToken.of(authority, token);
     }
@@ -267,7 +272,9 @@ public final class CommandSettings {
     /** Rejects incomplete TLS settings, which would lead to an unencrypted connection. */
     private void checkTls() throws CommandFailure {
         if (clientToken() != null) {
-            require(unicastAddress != null, "a token is never sent to a discovered host; specify the server with -a");
+            require(
+                    unicastAddress != null || serviceName != null,
+                    "a token is never sent to a discovered host unless its certificate has the service name; specify --service-name, or the server with -a");
             require(
                     !Boolean.FALSE.equals(tlsCheckHostName),
                     "a token is sent only after the host name has been checked");
@@ -288,6 +295,11 @@ public final class CommandSettings {
                                     ? "; with a token, set TokenFile or FLOM_TOKEN"
                                     : ""));
         }
+    }
+
+    public ServerAddress.Multicast multicastServer() {
+        return new ServerAddress.Multicast(
+                Objects.requireNonNullElse(multicastAddress, ""), multicastPort, serviceName);
     }
 
     public ServerAddress unicastServer() {
@@ -322,7 +334,11 @@ public final class CommandSettings {
 
     private void resolveServer(String defaultSocket, Output output) throws CommandFailure {
         if (socketName == null && unicastAddress == null && multicastAddress == null) {
+            require(serviceName == null, "a service name needs a multicast group; specify -A or MulticastAddress");
             socketName = defaultSocket;
+        }
+        if (line.has(Options.SERVICE_NAME) && (socketName != null || unicastAddress != null)) {
+            output.err("flom: warning: --service-name has no effect with the address or the socket of a server");
         }
         if (socketName == null) {
             checkTls();
@@ -400,7 +416,8 @@ public final class CommandSettings {
                     HEARTBEAT,
                     LEASE,
                     TLS_CHECK_HOST_NAME,
-                    TOKEN_FILE -> null;
+                    TOKEN_FILE,
+                    SERVICE_NAME -> null;
         };
     }
 

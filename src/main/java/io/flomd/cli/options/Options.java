@@ -203,6 +203,9 @@ public final class Options {
             .key(FlomConfKey.MULTICAST_PORT)
             .byDefault("28015")
             .integer(Argument.N, "The UDP port of the multicast group."));
+    public static final Option.Text SERVICE_NAME = add(own(OptionGroup.SERVER, "service-name")
+            .key(FlomConfKey.SERVICE_NAME)
+            .text(Argument.NAME, "Discover only the server with this name, and start no temporary one."));
     public static final Option.Int DAEMON_LIFESPAN = add(
             ofFlom(OptionGroup.SERVER, "daemon-lifespan")
                     .letter('d')

@@ -7,6 +7,7 @@ import io.flomd.cli.terminal.Output;
 import io.flomd.cli.terminal.SignalTable;
 import io.flomd.flomconf.FlomConfKey;
 import io.flomd.resource.LockMode;
+import io.flomd.wire.TableIdentity;
 import java.io.File;
 import java.io.IOException;
 import java.net.NetworkInterface;
@@ -110,6 +111,11 @@ abstract class SettingValues {
         settings.unicastPort = number(UNICAST_PORT, settings.unicastPort);
         settings.multicastAddress = text(MULTICAST_ADDRESS, settings.multicastAddress);
         settings.multicastPort = number(MULTICAST_PORT, settings.multicastPort);
+        settings.serviceName = text(Options.SERVICE_NAME, settings.serviceName);
+        require(
+                settings.serviceName == null || TableIdentity.isServiceName(settings.serviceName),
+                Options.SERVICE_NAME,
+                TableIdentity.SERVICE_NAMES);
         String mountPoint = text(MOUNT_POINT_VFS);
         if (mountPoint != null) {
             File directory = Path.of(mountPoint).toFile();

@@ -51,6 +51,8 @@ public record SettingsReader(CommandSettings settings, CommandContext context) {
                 .getOrDefault(TOKEN_VARIABLE, "")
                 .replace("\uFEFF", "")
                 .strip();
+        String caFile = context.environment().getOrDefault("FLOM_CA_FILE", "");
+        settings.caFile = caFile.isEmpty() ? null : caFile;
         String under = context.environment().getOrDefault(UNDER_VARIABLE, "");
         if (settings.underKey == null && !under.isBlank()) {
             if (ReservationKey.isKey(under)) {

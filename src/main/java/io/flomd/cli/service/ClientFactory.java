@@ -88,7 +88,6 @@ public record ClientFactory(CommandSettings settings, CommandContext context, lo
         if (settings.unicastAddress != null) {
             return settings.unicastServer();
         }
-        String group = settings.multicastAddress == null ? "" : settings.multicastAddress;
-        return new ServerAddress.Multicast(group, settings.multicastPort);
+        return settings.multicastServer();
     }
 }

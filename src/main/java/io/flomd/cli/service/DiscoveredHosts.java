@@ -2,6 +2,7 @@ package io.flomd.cli.service;
 
 import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.cli.terminal.ExitCase;
 import io.flomd.cli.terminal.Output;
 import io.flomd.client.ClientObserver;
 import io.flomd.client.Discovery;
@@ -16,19 +17,22 @@ import java.util.List;
 /** Finds the hosts whose HTTP API describes the server of a multicast group. */
 record DiscoveredHosts(CommandSettings settings, Output output) {
     /**
-     * Returns the hosts that answer in the group. If none does, it warns and returns this host, whose server may not be
-     * ready.
+     * Returns the hosts that answer in the group. If none does and no service name is set, it warns and returns this
+     * host, whose server may not be ready.
      *
      * @param hasToken whether the user has given a token. Anyone can answer a query, so no other host may then be asked
      */
-    List<String> of(String group, boolean hasToken) throws CommandFailure {
-        ServerAddress.Multicast target = new ServerAddress.Multicast(group, settings.multicastPort);
+    List<String> of(boolean hasToken) throws CommandFailure {
+        ServerAddress.Multicast target = settings.multicastServer();
         List<String> hosts = discover(target).stream()
                 .map(answer -> answer.place().host())
                 .filter(host -> host.matches("[\\w.:%-]+"))
                 .distinct()
                 .toList();
-        if (hosts.isEmpty()) {
+        if (hosts.isEmpty() && settings.serviceName != null) {
+            throw CommandFailure.error("flom: no server answered discovery queries at " + target)
+                    .asNoServer(settings.status(ExitCase.NO_SERVER));
+        } else if (hosts.isEmpty()) {
             output.err("flom: no server answered discovery queries at " + target + "; asking this host instead");
             return List.of(ServiceHttp.LOOPBACK);
         }

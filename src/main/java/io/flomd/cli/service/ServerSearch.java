@@ -190,15 +190,16 @@ public final class ServerSearch {
 
     /**
      * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because
-     * a new server would not know the lock. It is unsafe if a server may exist: one has answered or has been waited
-     * for, or the network could not be asked. A temporary server that has answered is no obstacle, because it may have
-     * exited since, and a new one first checks that it is alone.
+     * a new server would not know the lock. It is unsafe if a server may exist: one has a service name, has answered or
+     * has been waited for, or the network could not be asked. A temporary server that has answered is no obstacle,
+     * because it may have exited since, and a new one first checks that it is alone.
      */
     private boolean mayStartServer(FlomException why) {
         return settings.daemonLifespanMillis != 0
                 && !hasStartFailed
                 && !hasWaited
                 && settings.clientToken() == null
+                && (settings.serviceName == null || settings.multicastAddress == null)
                 && contact != null
                 && !contact.hasDiscoveredPermanentServer()
                 && why instanceof ServerUnavailableException;

@@ -1,10 +1,13 @@
 package io.flomd.cli.service;
 
 import io.flomd.cli.options.CommandSettings;
+import io.flomd.cli.options.Options;
 import io.flomd.cli.options.SettingsReader;
 import io.flomd.cli.terminal.CommandContext;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitCase;
+import io.flomd.client.ClientToken;
+import io.flomd.client.FlomException;
 import io.flomd.client.ServerAddress;
 import io.flomd.http.HttpCall;
 import io.flomd.text.EscapedText;
@@ -14,6 +17,7 @@ import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -95,6 +99,9 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
 
         public CommandFailure refusal() {
             return CommandFailure.error("flom: " + url + (token == null ? " requires a token" : " rejected the token")
+                    + (token != null && status() == HttpURLConnection.HTTP_FORBIDDEN
+                            ? ", which lacks the required role"
+                            : "")
                     + ". Run flom on the server's host or in its container, as root or as the server's user,"
                     + " or set " + SettingsReader.TOKEN_VARIABLE);
         }
@@ -165,13 +172,56 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
     }
 
     /**
-     * Sends the request to the first node that accepts a connection. After the request has been sent to one node, it is
-     * never repeated on another.
+     * Sends the request. The token file is the last resort, because it usually has a client's token, which allows less
+     * than FLOM_TOKEN, the local operator token, or even a local request without a token.
      */
     private Answer ask(String method, String path, String type, boolean asOperator) throws CommandFailure {
-        String given = givenToken();
+        String given = checked(settings.token, "the value of " + SettingsReader.TOKEN_VARIABLE);
+        String file = settings.tokenFile;
+        Answer answer = ask(services(), method, path, type, given, asOperator || file != null);
+        boolean needsToken = answer.isRefused() || (asOperator && method.equals("GET"));
+        if (file == null || answer.token() != null || !needsToken) {
+            return answer;
+        }
+        return ask(securedServices(), method, path, type, tokenIn(file), false);
+    }
+
+    /** Returns the addresses to which the token file may be sent. Only the command line can ask for plain text. */
+    private List<ServiceUrl> securedServices() throws CommandFailure {
+        if (namedUrl() != null && settings.line.has(Options.TOKEN_FILE)) {
+            return services(true);
+        }
+        return services(true).stream()
+                .map(service -> new ServiceUrl(service.text().replaceFirst("^http:", "https:")))
+                .toList();
+    }
+
+    private static @Nullable String tokenIn(String file) throws CommandFailure {
+        try {
+            return checked(
+                    ClientToken.ofFile(null, Path.of(file)).token().get().strip(),
+                    "the content of " + EscapedText.of(file));
+        } catch (FlomException e) {
+            throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * Sends the request to the first node that accepts a connection. After the request has been sent to one node, it is
+     * never repeated on another.
+     *
+     * @param usesHostToken whether the local operator token is used if no token is given
+     */
+    private Answer ask(
+            List<ServiceUrl> addresses,
+            String method,
+            String path,
+            String type,
+            @Nullable String given,
+            boolean usesHostToken)
+            throws CommandFailure {
         StringBuilder unreachable = new StringBuilder();
-        Deque<ServiceUrl> services = new ArrayDeque<>(services());
+        Deque<ServiceUrl> services = new ArrayDeque<>(addresses);
         while (!services.isEmpty()) {
             ServiceUrl service = services.remove();
             String url = service + path.replaceFirst("[?].*", "");
@@ -179,9 +229,9 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
             String token = given;
             SSLContext tls;
             try {
-                InetAddress here = given == null && asOperator ? service.localAddress() : null;
+                InetAddress here = given == null && usesHostToken ? service.localAddress() : null;
                 token = here == null ? given : HostToken.of(here, service.port(), context);
-                tls = tls(service);
+                tls = tls(service, given != null);
                 // Bypass any proxy when using the local token file, so that the token never leaves this host.
                 call = new HttpCall(method, service.resolve(path), here != null)
                         .timeout(TIMEOUT_MILLIS)
@@ -214,15 +264,14 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
         throw failure(unreachable.toString());
     }
 
-    private @Nullable SSLContext tls(ServiceUrl service) throws CommandFailure, IOException {
+    private @Nullable SSLContext tls(ServiceUrl service, boolean hasToken) throws CommandFailure, IOException {
         // If the user supplied the token, verify the certificate even for a local address. The address may be forwarded
         // to a remote service, and the token would then leave this host.
-        boolean isHere = service.text().startsWith("https:") && givenToken() == null && service.localAddress() != null;
+        boolean isHere = service.text().startsWith("https:") && !hasToken && service.localAddress() != null;
         if (isHere) {
             return HostTls.anyCertificate();
         }
-        List<String> files = Stream.of(
-                        settings.tlsCaCertificate, context.environment().get("FLOM_CA_FILE"))
+        List<String> files = Stream.of(settings.tlsCaCertificate, settings.caFile)
                 .filter(file -> file != null && !file.isEmpty())
                 .toList();
         // A URL that the user has named may lead to a proxy with a public certificate.
@@ -237,12 +286,16 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
 
     /** Returns the possible addresses of the service, in the order in which they are tried. */
     public List<ServiceUrl> services() throws CommandFailure {
+        return services(!settings.token.isEmpty());
+    }
+
+    private List<ServiceUrl> services(boolean hasToken) throws CommandFailure {
         String named = namedUrl();
         Set<String> urls = new LinkedHashSet<>();
         if (named != null) {
             urls.addAll(List.of(named.split(",(?=https?://)", -1)));
         } else {
-            List<String> hosts = hosts();
+            List<String> hosts = hosts(hasToken);
             String port = hosts.stream().anyMatch(ServerStarter::isLocalHost)
                     ? new ServerStarter(settings, context).httpPort()
                     : null;
@@ -260,12 +313,11 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
         return urls.stream().map(ServiceUrl::new).toList();
     }
 
-    private List<String> hosts() throws CommandFailure {
+    private List<String> hosts(boolean hasToken) throws CommandFailure {
         if (settings.unicastAddress == null) {
             return settings.multicastAddress == null || settings.socketName != null
                     ? List.of(LOOPBACK)
-                    : new DiscoveredHosts(settings, context.output())
-                            .of(settings.multicastAddress, givenToken() != null);
+                    : new DiscoveredHosts(settings, context.output()).of(hasToken);
         }
         return settings.unicastServer() instanceof ServerAddress.Cluster cluster
                 ? cluster.nodes().stream().map(ServerAddress.Tcp::host).toList()
@@ -278,13 +330,12 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
                 + DEFAULT_PORT;
     }
 
-    private @Nullable String givenToken() throws CommandFailure {
-        String token = settings.token;
+    private static @Nullable String checked(String token, String origin) throws CommandFailure {
         if (token.isEmpty()) {
             return null;
         }
         if (!token.matches("[!-~]+")) {
-            throw CommandFailure.error("flom: the value of " + SettingsReader.TOKEN_VARIABLE
+            throw CommandFailure.error("flom: " + origin
                     + " is not a valid token: it contains a space, a line break or a non-ASCII character");
         }
         return token;

@@ -1,19 +1,21 @@
 package io.flomd.web.credential;
 
+import io.flomd.access.AccessSubject;
 import io.flomd.text.EscapedText;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.server.ServerWebExchange;
 
 /**
  * Client that sent an HTTP request.
  *
  * @param name name for the log: the role of the token, or the subject that an identity provider names
- * @param isKnown whether the request had a credential
+ * @param token null if the request had no credential
  */
-public record Caller(String name, String address, int port, Set<Role> roles, boolean isKnown) {
+public record Caller(String name, String address, int port, Set<Role> roles, AccessSubject.@Nullable Token token) {
     private static final String ATTRIBUTE = Caller.class.getName();
 
     /**
@@ -26,11 +28,16 @@ public record Caller(String name, String address, int port, Set<Role> roles, boo
     }
 
     static Caller anonymous(ServerWebExchange exchange, Set<Role> roles) {
-        return new Caller("nobody", addressOf(exchange).getHostAddress(), portOf(exchange), roles, false);
+        return new Caller("nobody", addressOf(exchange).getHostAddress(), portOf(exchange), roles, null);
     }
 
-    static Caller known(ServerWebExchange exchange, String name, Set<Role> roles) {
-        return new Caller(name, addressOf(exchange).getHostAddress(), portOf(exchange), roles, true);
+    static Caller known(ServerWebExchange exchange, AccessSubject.Token token, Set<Role> roles) {
+        return new Caller(token.name(), addressOf(exchange).getHostAddress(), portOf(exchange), roles, token);
+    }
+
+    /** Whether the request had a credential. */
+    public boolean isKnown() {
+        return token != null;
     }
 
     public boolean may(Role needed) {

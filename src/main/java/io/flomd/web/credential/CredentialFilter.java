@@ -1,11 +1,14 @@
 package io.flomd.web.credential;
 
+import io.flomd.access.AccessSubject;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.HttpEvent;
 import io.flomd.web.ProblemType;
+import io.flomd.web.credential.Tokens.Owner;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -25,6 +28,8 @@ import org.springframework.security.oauth2.server.resource.authentication.Bearer
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
+import org.springframework.web.util.pattern.PathPattern;
+import org.springframework.web.util.pattern.PathPatternParser;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -54,19 +59,20 @@ public record CredentialFilter(
      */
     private static final Duration PROVIDER_TIMEOUT = Duration.ofSeconds(10);
 
-    private record Owner(String name, Set<Role> roles) {}
+    /** The only routes that a removed token can use. They let it renew and release, but begin nothing new. */
+    private static final PathPattern LEASE_ROUTES = PathPatternParser.defaultInstance.parse("/api/v1/lease/**");
 
-    /** Returns the name of a client of the lock port, or fails with a message for it. */
-    public CompletableFuture<String> identifyClient(String token, InetAddress address) {
+    /** Verifies the token of a client of the lock port, or fails with a message for it. */
+    public CompletableFuture<AccessSubject.Token> identifyClient(String token, InetAddress address) {
         return authenticate(" " + token, address)
                 .onErrorMap(why -> new BadCredentialsException(
                         isWrong(why) || why instanceof LockedException
                                 ? "the token is unknown or not currently valid"
                                 : "the identity provider cannot currently verify the token",
                         why))
-                .filter(owner -> Role.CLIENT.isIn(owner.roles))
+                .filter(owner -> Role.CLIENT.isIn(owner.roles()))
                 .switchIfEmpty(Mono.error(() -> new BadCredentialsException("the token does not allow locking")))
-                .map(Owner::name)
+                .map(Owner::token)
                 .toFuture();
     }
 
@@ -79,7 +85,12 @@ public record CredentialFilter(
         }
         return authenticate(header.substring(BEARER.length()), Caller.addressOf(exchange))
                 .map(owner -> {
-                    Caller.known(exchange, owner.name, owner.roles).storeIn(exchange);
+                    if (owner.token().isRemoved()
+                            && !LEASE_ROUTES.matches(
+                                    exchange.getRequest().getPath().pathWithinApplication())) {
+                        throw new BadCredentialsException("the token has been removed");
+                    }
+                    Caller.known(exchange, owner.token(), owner.roles()).storeIn(exchange);
                     return chain.filter(exchange);
                 })
                 .onErrorResume(
@@ -115,21 +126,12 @@ public record CredentialFilter(
     }
 
     private Mono<Owner> check(String token) {
-        String name = tokens.clients() == null ? null : tokens.clients().nameOf(token);
-        if (name != null) {
-            return Mono.just(new Owner(name, Set.of(Role.CLIENT)));
-        }
-        CompletableFuture<Set<Role>> roles = tokens.rolesOf(token);
+        CompletableFuture<Optional<Owner>> owner = tokens.ownerOf(token);
         // Switch threads, so that the rest of the request does not occupy the thread that read the token file.
-        return roles.isDone()
-                ? ownerOf(token, roles.join())
-                : Mono.fromFuture(roles).publishOn(Schedulers.boundedElastic()).flatMap(read -> ownerOf(token, read));
-    }
-
-    private Mono<Owner> ownerOf(String token, Set<Role> roles) {
-        return roles.isEmpty()
-                ? Mono.defer(() -> byProvider(token))
-                : Mono.just(new Owner(Role.first(roles).word(), roles));
+        return (owner.isDone()
+                        ? Mono.just(owner.join())
+                        : Mono.fromFuture(owner).publishOn(Schedulers.boundedElastic()))
+                .flatMap(found -> found.map(Mono::just).orElseGet(() -> byProvider(token)));
     }
 
     private Mono<Owner> byProvider(String token) {
@@ -142,7 +144,7 @@ public record CredentialFilter(
                     Set<Role> roles = EnumSet.noneOf(Role.class);
                     who.getAuthorities().forEach(authority -> roles.add(Role.ofAuthority(authority.getAuthority())));
                     // A token may have no subject, for example if it was issued to a program.
-                    return new Owner(who.getName().isEmpty() ? "somebody without a name" : who.getName(), roles);
+                    return new Owner(() -> who.getName().isEmpty() ? "somebody without a name" : who.getName(), roles);
                 });
     }
 

@@ -3,6 +3,7 @@ package io.flomd.web.credential;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.HttpEvent;
 import io.flomd.web.ManagementPath;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -51,14 +52,17 @@ public final class RoleFilter implements WebFilter {
      */
     public record Endpoint(String id, String path, boolean hasWrites) {}
 
-    private final List<PathPattern> readers;
+    private final List<PathPattern> readers = new ArrayList<>();
     private final Map<PathPattern, Endpoint> endpoints = new HashMap<>();
     private final Consumer<HttpEvent> listener;
 
     public RoleFilter(ManagementPath management, List<Endpoint> exposed, Consumer<HttpEvent> listener) {
-        this.readers = List.of(PathPatternParser.defaultInstance.parse("/locks/**"), management.below("/**"));
+
         exposed.forEach(endpoint ->
                 endpoints.put(management.below(("/" + endpoint.path + "/**").replaceAll("/+", "/")), endpoint));
+        readers.add(PathPatternParser.defaultInstance.parse("/locks/**"));
+        // At the root, all other paths belong to the console and the API.
+        readers.addAll(management.isRoot() ? endpoints.keySet() : Set.of(management.below("/**")));
         this.listener = listener;
     }
 

@@ -1,5 +1,6 @@
 package io.flomd.web.credential;
 
+import io.flomd.access.AccessSubject;
 import io.flomd.text.TextFileDecoder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,9 +27,12 @@ import org.slf4j.LoggerFactory;
 import reactor.core.scheduler.Schedulers;
 
 /** The bearer tokens that are configured for each role. Thread-safe. */
-public record Tokens(List<Source> sources, @Nullable NamedClients clients) {
+public record Tokens(List<Source> sources, @Nullable NamedClients clients, AcceptedTokens accepted) {
+    /** A verified token and what it allows. */
+    record Owner(AccessSubject.Token token, Set<Role> roles) {}
+
     public Tokens(List<Source> sources) {
-        this(sources, null);
+        this(sources, null, new AcceptedTokens(() -> {}));
     }
 
     public Tokens {
@@ -57,6 +62,29 @@ public record Tokens(List<Source> sources, @Nullable NamedClients clients) {
             });
         }
         return found;
+    }
+
+    /** Identifies a token that is configured, or that has been removed after it was used. */
+    CompletableFuture<Optional<Owner>> ownerOf(String token) {
+        String client = clients == null ? null : clients.nameOf(token);
+        return client != null
+                ? CompletableFuture.completedFuture(ownerOf(token, client, Set.of(Role.CLIENT)))
+                : rolesOf(token)
+                        .thenApply(roles -> ownerOf(token, Role.first(roles).word(), roles));
+    }
+
+    private Optional<Owner> ownerOf(String token, String name, Set<Role> roles) {
+        AccessSubject.Token known = accepted.update(token, Role.CLIENT.isIn(roles) ? name : null);
+        if (roles.isEmpty()) {
+            return Optional.ofNullable(known).map(removed -> new Owner(removed, Set.of(Role.CLIENT)));
+        }
+        return Optional.of(new Owner(known == null || !Role.CLIENT.isIn(roles) ? () -> name : known, roles));
+    }
+
+    /** Checks the tokens again that clients have used, because an open connection does not repeat its token. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the check records its result
+    public void findRemoved() {
+        accepted.current().forEach(this::ownerOf);
     }
 
     /** Returns a fingerprint, which does not reveal the token. */

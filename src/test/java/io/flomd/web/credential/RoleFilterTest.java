@@ -23,6 +23,10 @@ class RoleFilterTest {
         "/manage/, /manage/flomconf, true",
         "/manage/, /manage/health, false",
         "/, /flomconf, true",
+        "/, /locks, true",
+        "/, /, false",
+        "/, /api/v1/lease/locks/1, false",
+        "/actuator, /actuator, true",
         "/, /health/liveness, false",
         "/, /prometheus, false"
     })
@@ -31,7 +35,7 @@ class RoleFilterTest {
                 MockServerHttpRequest.get(path).remoteAddress(new InetSocketAddress("192.0.2.1", 4711)));
         new RoleFilter(
                         new ManagementPath(managementPath),
-                        Stream.of("health", "info", "prometheus")
+                        Stream.of("health", "info", "prometheus", "flomconf")
                                 .map(id -> new RoleFilter.Endpoint(id, id, false))
                                 .toList(),
                         event -> {})
@@ -52,7 +56,7 @@ class RoleFilterTest {
             String method, String path, Role role, boolean refused) {
         MockServerWebExchange exchange =
                 MockServerWebExchange.from(MockServerHttpRequest.method(HttpMethod.valueOf(method), path));
-        Caller.known(exchange, role.word(), Set.of(role)).storeIn(exchange);
+        Caller.known(exchange, role::word, Set.of(role)).storeIn(exchange);
         List<RoleFilter.Endpoint> endpoints = List.of(
                 new RoleFilter.Endpoint("health", "health", false),
                 new RoleFilter.Endpoint("loggers", "loggers", true),

@@ -57,7 +57,7 @@ class TokensTest {
     }
 
     private static List<Role> allowed(Role role) {
-        Caller caller = new Caller("x", "192.0.2.1", 4711, Set.of(role), true);
+        Caller caller = new Caller("x", "192.0.2.1", 4711, Set.of(role), () -> "x");
         return Stream.of(Role.values()).filter(caller::may).toList();
     }
 

@@ -1,0 +1,126 @@
+package io.flomd.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.cli.CommandRun;
+import io.flomd.discovery.DiscoveryResponder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs flom against a server with tokens, a service name, and its Actuator endpoints at the root. */
+@Tag("slow")
+class SecuredCommandTest {
+    private static final String READER = "reader-token-0123456789";
+    private static SecuredServer server;
+
+    @TempDir
+    private Path home;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        server = new SecuredServer(
+                folder,
+                "--flom.discovery.service-name=production",
+                "--flom.admin.trust-loopback=false",
+                "--flom.admin.reader-token=" + READER,
+                "--management.endpoints.web.base-path=/");
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    private String tokenFile(String token) throws IOException {
+        return "--token-file=" + Files.writeString(home.resolve("token"), "\uFEFF" + token + "\r\n");
+    }
+
+    private CommandRun flom(SecuredServer target, String variable, String arguments) {
+        return CommandRun.in(
+                home,
+                Map.of("FLOM_CA_FILE", target.authority.toString(), "FLOM_TOKEN", variable),
+                arguments.split(" "));
+    }
+
+    private CommandRun discover(SecuredServer target, String name) throws IOException {
+        int port = target.context.getBean(DiscoveryResponder.class).status().port();
+        return flom(
+                target,
+                "",
+                "-A127.0.0.1 -P" + port + " --service-name=" + name + " " + tokenFile(SecuredServer.TOKEN)
+                        + " -- true");
+    }
+
+    @Test
+    void sendsTokenToDiscoveredServerWhoseCertificateHasServiceName() throws IOException {
+        CommandRun run = discover(server, "Production");
+
+        assertThat(run.exitStatus()).as(run.err()).isZero();
+    }
+
+    @Test
+    void refusesCertificateThatMatchesOnlyNameInAnswer() throws Exception {
+        try (SecuredServer other = new SecuredServer(
+                home, "--flom.discovery.service-name=billing", "--flom.discovery.advertised-address=localhost")) {
+            CommandRun run = discover(other, "billing");
+
+            assertThat(run.exitStatus()).isEqualTo(99);
+            assertThat(run.err()).contains("certificate", "billing");
+        }
+    }
+
+    @Test
+    void ignoresOtherServiceAndStartsNoServer() {
+        int port = server.context.getBean(DiscoveryResponder.class).status().port();
+
+        CommandRun run = flom(server, "", "-A127.0.0.1 -P" + port + " --service-name=staging -o0 -- true");
+
+        assertThat(run.exitStatus()).isEqualTo(99);
+        assertThat(run.err())
+                .contains("no server answered", "for the service staging")
+                .doesNotContain("flomd.jar");
+    }
+
+    @Test
+    void refusesServiceNameWithoutGroup() {
+        assertThat(flom(server, "", "--service-name=production -- true").err()).contains("needs a multicast group");
+    }
+
+    @Test
+    void showsLocksWithTokenFileUnlessVariableHasToken() throws IOException {
+        String show = "--show --show-url=" + server.url("https") + " ";
+
+        assertThat(flom(server, "", show + tokenFile(READER)).exitStatus()).isZero();
+        assertThat(flom(server, READER, show + tokenFile(SecuredServer.TOKEN)).exitStatus())
+                .isZero();
+        assertThat(flom(server, "", show + tokenFile(SecuredServer.TOKEN)).err())
+                .contains("lacks the required role");
+    }
+
+    @Test
+    void doesNotEnableTlsFromEnvironmentAlone() {
+        CommandRun run = flom(server, SecuredServer.TOKEN, "-a" + server.address() + " -- true");
+
+        assertThat(run.exitStatus()).isEqualTo(99);
+        assertThat(run.err()).contains("TLS");
+    }
+
+    @Test
+    void appliesActuatorRulesOnlyToItsEndpoints() throws Exception {
+        assertThat(server.status("GET", "/", "", "")).isEqualTo(200);
+        assertThat(server.status("GET", "/health", "", "")).isEqualTo(200);
+        assertThat(server.status("PUT", "/api/v1/lease/locks/1", SecuredServer.TOKEN, "ttl=5m&resource=/job"))
+                .isEqualTo(200);
+        for (String path : List.of("/flomconf", "/metrics/jvm.info", "/locks", "/api/v1/sessions")) {
+            assertThat(server.status("GET", path, "", "")).as(path).isEqualTo(401);
+        }
+    }
+}
