@@ -22,7 +22,10 @@ public enum LockMeters implements MeterDocumentation {
     WAITERS("flom.waiters", GAUGE, "Requests waiting for a lock or for a resource to be created", Tag.TYPE, Tag.MODE),
     OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0 if there is none"),
     OLDEST_HOLDER(
-            "flom.holders.oldest", GAUGE, "seconds", "Age of the oldest held lock, or 0 if there is none (sampled)"),
+            "flom.holders.oldest",
+            GAUGE,
+            "seconds",
+            "Age of the oldest held lock, excluding kept locks, or 0 if there is none (sampled)"),
     JOBS("flom.jobs", GAUGE, "Scheduled jobs whose runs the lock table remembers"),
     JOB_LAST_SUCCESS(
             "flom.job.last.success",

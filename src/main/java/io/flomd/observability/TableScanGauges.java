@@ -121,7 +121,10 @@ public final class TableScanGauges {
         while (pages.hasNext()) {
             for (LockView.Resource resource : pages.next().view().resources()) {
                 for (LockView.Holder holder : resource.holders()) {
-                    oldest = Math.min(oldest, holder.sinceMicros());
+                    // A kept lock has no client that could hang, and it becomes free by itself.
+                    if (!holder.session().isKept()) {
+                        oldest = Math.min(oldest, holder.sinceMicros());
+                    }
                 }
                 // A resource's waiters may span several pages, so keep adding to the queue length while the resource is
                 // the same.

@@ -9,8 +9,12 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
@@ -81,6 +85,44 @@ class TableScanGaugesTest {
             looks.get(0).run();
             assertThat(gauge("flom.resource.holders")).isEqualTo(1);
         }
+    }
+
+    @Test
+    void oldestHoldIgnoresALockThatIsOnlyKept() {
+        AtomicLong micros = new AtomicLong(1_000_000_000);
+        EngineClock clock = micros::get;
+        LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 1), TableZone.UTC, 1);
+        try (StandaloneEngine engine = new StandaloneEngine(
+                table, clock, new DeadlineTimer(clock), 0, (command, effects) -> {}, (where, cause) -> {})) {
+            assertThat(new TableScanGauges(
+                            new Meters(registry),
+                            engine,
+                            clock,
+                            List.of(PATH),
+                            Runnable::run,
+                            () -> micros.get() * 1000))
+                    .isNotNull();
+            LeaseKey key = new LeaseKey(1, 2);
+            long week = TimeUnit.DAYS.toMicros(7);
+            AcquireRequest request = new AcquireRequest(PATH, LockMode.EX, 1, true, true, 0);
+            engine.submit(
+                    now -> new LeaseCommand.Open(key, now, new SessionInfo("http", "192.0.2.7:1", null, 0), week));
+            engine.submit(now -> new LeaseCommand.Acquire(key, 1, now, request, new LockTimes(0, 0, week)));
+            micros.addAndGet(TimeUnit.SECONDS.toMicros(100));
+            assertThat(oldestHoldAfterScan()).as("its job still runs").isEqualTo(100);
+
+            engine.submit(now -> new LeaseCommand.Release(key, 1, now, false));
+            acquire(engine, "/younger");
+            micros.addAndGet(TimeUnit.SECONDS.toMicros(30));
+            assertThat(oldestHoldAfterScan()).isEqualTo(30);
+            assertThat(gauge("flom.resource.holders")).as("the kept lock").isEqualTo(1);
+        }
+    }
+
+    private double oldestHoldAfterScan() {
+        // Reading any of the gauges starts the scan.
+        gauge("flom.resource.holders");
+        return registry.get("flom.holders.oldest").gauge().value();
     }
 
     private static void acquire(StandaloneEngine engine, String name) {
