@@ -270,6 +270,7 @@
     </copy>
     <copy file="${basedir}/src/main/systemd/needrestart.conf" tofile="${packages}/flomd/etc/needrestart/conf.d/flomd.conf"/>
     <copy file="${debian}/application.yml" todir="${packages}/flomd/etc/flomd"/>
+    <copy file="${debian}/flomd-alerts.yml" todir="${packages}/flomd/usr/share/flomd"/>
     <copy file="${debian}/default" tofile="${packages}/flomd/etc/default/flomd"/>
     <copy file="${basedir}/application.yml" todir="${packages}/flomd/usr/share/doc/flomd"/>
 

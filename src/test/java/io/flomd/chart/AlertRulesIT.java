@@ -80,6 +80,15 @@ class AlertRulesIT {
         }
     }
 
+    @Test
+    void packagedRulesWorkWithoutKubernetesLabels() throws Exception {
+        Files.copy(PackagedAlertsTest.FILE, directory.resolve("rules.yaml"));
+        Files.copy(Path.of("src/test/resources/chart/packaged-alert-cases.yaml"), directory.resolve("cases.yaml"));
+        assertThat(promtool("check", "rules", "--lint-fatal", "rules.yaml"))
+                .contains(Alerts.all().size() + " rules found");
+        assertThat(promtool("test", "rules", "cases.yaml")).contains("SUCCESS");
+    }
+
     private void write(String name, String text) throws IOException {
         Files.writeString(directory.resolve(name), text);
     }
