@@ -64,6 +64,9 @@ tokens:
   # -- Secret whose `operator-token` key holds the operator token for HTTP. If empty, the chart generates a Secret,
   # which also holds the tokens in `config.flom.admin`. Required with tools that only render templates, such as Argo CD.
   existingSecret: ""
+  # -- Secret whose `client-token` key holds the token with which Python, Node and other HTTP clients take locks. It
+  # does not require TLS.
+  clientTokenSecret: ""
 
 tls:
   # -- Secret with `tls.crt`, `tls.key` and `ca.crt`. Lock clients then need a certificate signed by that CA. Changes
@@ -203,10 +206,10 @@ securityContext:
       - ALL
 
 podDisruptionBudget:
-  # -- Protects a standalone server from eviction. Draining its node then blocks until you delete the pod. A cluster
-  # always has a budget.
+  # -- Protects a single server from eviction, whether or not it is persistent. Draining its node then blocks until you
+  # delete the pod. A cluster of several pods always has a budget.
   enabled: false
-  # -- Number of pods that may be evicted at once. In a cluster, 0 is treated as 1, and a majority must remain.
+  # -- Number of pods that may be evicted at once. With several pods, 0 is treated as 1, and a majority must remain.
   maxUnavailable: 0
 
 networkPolicy:
@@ -214,7 +217,7 @@ networkPolicy:
   enabled: false
   # -- Peers allowed to reach the lock port, in the format of a NetworkPolicy's `from`. The default allows the release's
   # namespace, and an empty list allows nobody. External clients need an `ipBlock`.
-  # With `tls.clientsSecret`, they may also reach httpPort.
+  # If the server has a token for clients, these peers may also reach httpPort.
   lockFrom:
     - podSelector: {}
   # -- Peers allowed to reach managementPort, or httpPort if that is 0. With `serviceMonitor.enabled`, it defaults to

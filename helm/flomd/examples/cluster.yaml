@@ -2,4 +2,3 @@
 cluster:
   enabled: true
   storage: 8Gi
-  storageClass: fast

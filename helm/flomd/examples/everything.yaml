@@ -40,6 +40,7 @@ ingress:
     nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
 tokens:
   existingSecret: tokens-of-operators
+  clientTokenSecret: token-of-clients
 allowedHosts:
   - locks.example.com
   - locks-of-everybody

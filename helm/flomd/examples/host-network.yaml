@@ -5,5 +5,8 @@ discovery:
 # Pin the pod to one host, because clients may be configured with its address.
 nodeSelector:
   flomd.io/node: "true"
+# Scraping and alerts require the Prometheus Operator.
+serviceMonitor:
+  enabled: true
 prometheusRule:
   enabled: true

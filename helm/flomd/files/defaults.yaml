@@ -21,6 +21,7 @@ nameOverride: ''
 fullnameOverride: ''
 config: {}
 tokens.existingSecret: ''
+tokens.clientTokenSecret: ''
 tls.existingSecret: ''
 tls.issuer: ''
 tls.issuerKind: Issuer

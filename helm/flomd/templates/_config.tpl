@@ -49,6 +49,9 @@
 {{- $tls = set (omit $tls "ca-certificate") "client-auth" "token" -}}
 {{- $_ := set $admin "clients-file" "/etc/flomd/clients/clients" -}}
 {{- end -}}
+{{- if .Values.tokens.clientTokenSecret -}}
+{{- $_ := set $admin "client-token-file" "/etc/flomd/client-token/client-token" -}}
+{{- end -}}
 {{- $flom := dict
     "admin" $admin
     "cluster" $cluster

@@ -56,6 +56,11 @@
   mountPath: /etc/flomd/clients
   readOnly: true
 {{- end }}
+{{- if .Values.tokens.clientTokenSecret }}
+- name: client-token
+  mountPath: /etc/flomd/client-token
+  readOnly: true
+{{- end }}
 - name: tmp
   mountPath: /tmp
 {{- if .Values.cluster.enabled }}
@@ -88,6 +93,13 @@
   secret:
     secretName: {{ . | quote }}
 {{- end }}
+{{- with .Values.tokens.clientTokenSecret }}
+- name: client-token
+  secret:
+    secretName: {{ . | quote }}
+    # A mistake in this Secret must not stop the lock port. The server logs that the token is missing.
+    optional: true
+{{- end }}
 - name: tmp
   emptyDir:
     sizeLimit: 64Mi
@@ -108,12 +120,17 @@ gets the chart's selector, because it would otherwise match no pods.
 {{- end -}}
 {{- end -}}
 
+{{/* "true" if the release has several pods, of which a majority must keep running. */}}
+{{- define "flomd.replicated" -}}
+{{- if and .Values.cluster.enabled (gt (int .Values.cluster.nodes) 1) -}}true{{- end -}}
+{{- end -}}
+
 {{/* The number of pods that may be evicted at once. */}}
 {{- define "flomd.maxUnavailable" -}}
-{{- default (ternary 1 0 .Values.cluster.enabled) .Values.podDisruptionBudget.maxUnavailable -}}
+{{- default (ternary 1 0 (eq (include "flomd.replicated" .) "true")) .Values.podDisruptionBudget.maxUnavailable -}}
 {{- end -}}
 
 {{/* The maximum seconds that a terminating pod waits to preserve the quorum, or 0 if it does not wait. */}}
 {{- define "flomd.majorityWait" -}}
-{{- ternary (int .Values.cluster.majorityWaitSeconds) 0 (and .Values.cluster.enabled (gt (int .Values.cluster.nodes) 1)) -}}
+{{- ternary (int .Values.cluster.majorityWaitSeconds) 0 (eq (include "flomd.replicated" .) "true") -}}
 {{- end -}}

@@ -19,6 +19,11 @@ flom.cluster.node: the chart sets it to the pod's name
 flom.cluster.port: set cluster.port instead
 flom.cluster.data-directory: the chart puts it on the pod's volume
 {{- end }}
+{{- if .Values.tokens.clientTokenSecret }}
+{{- range list "client-token" "client-token-file" }}
+flom.admin.{{ . }}: the chart takes the token from the Secret of tokens.clientTokenSecret
+{{- end }}
+{{- end }}
 {{- if include "flomd.tlsSecret" . }}
 {{- range list "certificate" "private-key" "ca-certificate" "bundle" }}
 flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tls.issuer

@@ -41,6 +41,20 @@ A ${NAME} placeholder stays in the ConfigMap, as does a token for which a token 
 {{- $_ := set .into "nodes" $secret -}}
 {{- end -}}
 
+{{/* "true" if the server has a token with which clients take locks over HTTP. */}}
+{{- define "flomd.hasClientToken" -}}
+{{- $settings := dict -}}
+{{- include "flomd.flat" (dict "into" $settings "from" (include "flomd.config" . | fromYaml) "at" "") -}}
+{{- $found := false -}}
+{{- range $name := list "flom.admin.clienttoken" "flom.admin.clienttokenfile" "flom.admin.clientsfile" -}}
+  {{- $found = or $found (get $settings $name) -}}
+  {{- range $.Values.extraEnv -}}
+    {{- $found = or $found (and (eq (include "flomd.plain" .name) (replace "." "" $name)) (or .value .valueFrom)) -}}
+  {{- end -}}
+{{- end -}}
+{{- if $found -}}true{{- end -}}
+{{- end -}}
+
 {{/* The name of the Secret that holds the HTTP tokens. */}}
 {{- define "flomd.tokensSecret" -}}
 {{- default (printf "%s-tokens" (include "flomd.fullname" .)) .Values.tokens.existingSecret -}}

@@ -46,7 +46,7 @@ spec:
       ports:
         - port: locks
           protocol: TCP
-        {{- if $.Values.tls.clientsSecret }}
+        {{- if include "flomd.hasClientToken" $ }}
         - port: http
           protocol: TCP
         {{- end }}

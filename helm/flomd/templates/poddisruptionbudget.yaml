@@ -1,12 +1,12 @@
 {{- include "flomd.defaults" . -}}
-{{- if or .Values.podDisruptionBudget.enabled .Values.cluster.enabled }}
+{{- if or .Values.podDisruptionBudget.enabled (include "flomd.replicated" .) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   {{- include "flomd.metadata" (dict "root" .) | nindent 2 }}
 spec:
   maxUnavailable: {{ include "flomd.maxUnavailable" . }}
-  {{- if .Values.cluster.enabled }}
+  {{- if include "flomd.replicated" . }}
   # An unready pod may be the one that the others need to regain their quorum.
   unhealthyPodEvictionPolicy: IfHealthyBudget
   {{- else }}

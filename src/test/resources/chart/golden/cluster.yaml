@@ -281,7 +281,6 @@ spec:
       spec:
         accessModes:
           - ReadWriteOnce
-        storageClassName: fast
         resources:
           requests:
             storage: 8Gi

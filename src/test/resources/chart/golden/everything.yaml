@@ -35,6 +35,8 @@ spec:
       ports:
         - port: locks
           protocol: TCP
+        - port: http
+          protocol: TCP
     - from:
         - podSelector:
             matchLabels:
@@ -100,6 +102,7 @@ data:
   application.yml: |
     flom:
       admin:
+        client-token-file: /etc/flomd/client-token/client-token
         operator-token-file: /etc/flomd/tokens/operator-token
       daemon:
         unicast-address: 0.0.0.0
@@ -429,6 +432,9 @@ spec:
             - mountPath: /etc/flomd/tokens
               name: tokens
               readOnly: true
+            - mountPath: /etc/flomd/client-token
+              name: client-token
+              readOnly: true
             - mountPath: /tmp
               name: tmp
             - mountPath: /run/flomd
@@ -441,6 +447,10 @@ spec:
           secret:
             optional: true
             secretName: tokens-of-operators
+        - name: client-token
+          secret:
+            optional: true
+            secretName: token-of-clients
         - emptyDir:
             sizeLimit: 64Mi
           name: tmp

@@ -37,6 +37,28 @@ data:
         timeout-per-shutdown-phase: 20s
 ---
 apiVersion: v1
+kind: Service
+metadata:
+  name: flomd-metrics
+  namespace: locking
+  labels:
+    app.kubernetes.io/component: metrics
+spec:
+  type: ClusterIP
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: flomd
+    app.kubernetes.io/instance: flomd
+    app.kubernetes.io/component: server
+  ports:
+    - name: http
+      port: 8080
+      targetPort: http
+      protocol: TCP
+      appProtocol: http
+---
+apiVersion: v1
 kind: Pod
 metadata:
   name: flomd-test
@@ -293,3 +315,32 @@ spec:
           expr: sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{namespace="locking",job="flomd",outcome=~"limited|unreachable|not-listening|send-failed"}[5m])) > 0
         - alert: FlomdGroupConflict
           expr: max by (namespace, job) (max_over_time(flom_discovery_other_tables{namespace="locking",job="flomd"}[2m])) > 0
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: flomd
+  namespace: locking
+  labels:
+    app.kubernetes.io/component: server
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: metrics
+      app.kubernetes.io/instance: flomd
+      app.kubernetes.io/name: flomd
+  namespaceSelector:
+    matchNames:
+      - locking
+  endpoints:
+    - port: http
+      path: /actuator/prometheus
+      interval: 30s
+      scrapeTimeout: 10s
+      relabelings:
+        - action: replace
+          targetLabel: job
+          replacement: flomd
+        - action: replace
+          targetLabel: service
+          replacement: flomd

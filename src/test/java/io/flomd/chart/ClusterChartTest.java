@@ -115,6 +115,19 @@ class ClusterChartTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void singleServerBlocksEvictionOnlyIfItsBudgetIsEnabled(boolean persistent) {
+        String values = "cluster: {enabled: %s, nodes: 1}\n".formatted(persistent);
+        assertThat(Chart.renderValues(values).every(PodDisruptionBudget.class)).isEmpty();
+
+        values += "podDisruptionBudget: {enabled: true}";
+        PodDisruptionBudget budget = Chart.renderValues(values).one(PodDisruptionBudget.class);
+        assertThat(budget.getSpec().getMaxUnavailable().getIntVal()).isZero();
+        assertThat(budget.getSpec().getUnhealthyPodEvictionPolicy()).isEqualTo("AlwaysAllow");
+        assertThat(Chart.install(values)).contains("kubectl drain waits until you delete pod/flomd-0");
+    }
+
+    @ParameterizedTest
     @CsvSource({"3, 0, 1", "5, 0, 1", "5, 2, 2", "7, 3, 3"})
     void disruptionBudgetPreservesTheQuorum(int nodes, int value, int expected) {
         RenderedChart chart = Chart.renderValues(

@@ -69,7 +69,7 @@ class HelmUpgradeIT {
     @ParameterizedTest
     @ValueSource(strings = {"cluster", "host-network-cluster"})
     void upgradesFromOlderChartVersionWithoutDeletingObjects(String mode) {
-        String values = " -f " + Chart.DIRECTORY.resolve("examples/" + mode + ".yaml");
+        String values = " -f " + folder.resolve("helm/flomd/examples/" + mode + ".yaml");
         installEarlier(values);
         succeed("helm upgrade flomd helm/flomd" + OPTIONS + values);
         assertThat(api.takeChanges())
@@ -94,7 +94,7 @@ class HelmUpgradeIT {
     @Test
     void upgradesFromIncompatibleReleaseByFirstStoppingAllPods() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
-        String commands = block("helm/flomd/README.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
+        String commands = block("src/docs/upgrading.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
         int switchedOff = commands.indexOf("\n") + 1;
         succeed(commands.substring(0, switchedOff));
         assertThat(api.takeChanges())

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which peers can reach each port, and which pods and Services the chart's other objects select. */
@@ -35,6 +36,41 @@ class NetworkAccessTest {
                 .containsExactly("http", "management");
         assertThat(portsFor(policy, NetworkAccessTest::isTestPod)).containsExactly("locks", "http", "management");
         assertThat(policy.getSpec().getIngress()).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            tokens: {clientTokenSecret: mine}                                          | locks http
+            config: {flom.admin.clientToken: a-token-of-all-clients}                   | locks http
+            config: {flom.admin.client-token: "${TOKEN}"}                              | locks http
+            config: {flom: {admin: {client-token-file: /mine/token}}}                  | locks http
+            config: {flom.admin.clients-file: /mine/clients}                           | locks http
+            extraEnv: [{name: FLOM_ADMIN_CLIENT_TOKEN, value: a-token-of-all-clients}] | locks http
+            extraEnv: [{name: FLOM_ADMIN_CLIENT_TOKEN, value: ""}]                     | locks
+            config: {flom.admin.reader-token: a-token-of-all-readers}                  | locks
+            """)
+    void admitsLockClientsToHttpOnlyIfThereIsAClientToken(String values, String ports) {
+        NetworkPolicy policy = Chart.renderValues(
+                        values + "\nnetworkPolicy: {enabled: true, lockFrom: [{ipBlock: {cidr: 192.0.2.0/24}}]}")
+                .one(NetworkPolicy.class);
+        assertThat(String.join(" ", portsFor(policy, peer -> peer.getIpBlock() != null)))
+                .isEqualTo(ports);
+    }
+
+    @Test
+    void everyExampleWithAlertsIsScraped() {
+        assertThat(Chart.modes())
+                .filteredOn(mode -> Chart.values(mode).contains("prometheusRule:"))
+                .isNotEmpty()
+                .allSatisfy(mode -> assertThat(Chart.render(mode).every(ServiceMonitor.class))
+                        .hasSize(1));
+    }
+
+    @Test
+    void notesWarnOfAlertsWithoutScraping() {
+        String warning = "FlomdDown fires unless Prometheus scrapes flomd";
+        assertThat(Chart.install("prometheusRule: {enabled: true}")).contains(warning);
+        assertThat(Chart.install(Chart.values("monitored"))).doesNotContain(warning);
     }
 
     @Test

@@ -163,6 +163,30 @@ class SecretsTest {
                                 + " in that Secret");
     }
 
+    @Test
+    void readsClientTokenFromItsOwnSecret() {
+        RenderedChart chart = Chart.renderValues("tokens: {clientTokenSecret: mine}");
+        assertThat(chart.pods().getSpec().getVolumes())
+                .filteredOn(volume -> volume.getName().equals("client-token"))
+                .extracting(volume -> volume.getSecret().getSecretName())
+                .containsExactly("mine");
+        assertThat(chart.container().getVolumeMounts())
+                .filteredOn(mount -> mount.getName().equals("client-token"))
+                .singleElement()
+                .satisfies(mount -> assertThat(config(chart))
+                        .contains("client-token-file: " + mount.getMountPath() + "/client-token\n"));
+        assertThat(chart.named(Secret.class, "flomd-tokens").getData()).containsOnlyKeys("operator-token");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flom.admin.client-token", "flom.admin.client-token-file"})
+    void refusesASecondSourceOfTheClientToken(String setting) {
+        assertThatThrownBy(() -> Chart.renderValues(
+                        "{tokens: {clientTokenSecret: mine}, config: {%s: %s}}".formatted(setting, TOKEN)))
+                .hasMessageContaining("config." + setting + ": cannot be set here")
+                .hasMessageContaining("tokens.clientTokenSecret");
+    }
+
     /** The cluster rejects a node with a different secret, so the secret must not change by accident. */
     @Test
     void generatesAnImmutableRandomSecretForClusterNodes() {
