@@ -64,11 +64,7 @@ logged() { kubectl logs "$1" | grep "$2"; }
 # Runs the first code block in page $1 that contains the text $2.
 follow() {
     local commands
-    commands=$(awk -v text="$2" '
-        !/^```/ { block = block $0 "\n"; next }
-        inside && index(block, text) { printf "%s", block; exit }
-        { inside = !inside; block = "" }' "$root/$1")
-    [ -n "$commands" ]
+    commands=$("$root/src/test/scripts/page-block.sh" "$root/$1" "$2")
     eval "$commands"
 }
 
@@ -110,7 +106,7 @@ cluster() {
     upgrade_nodes 3
     # The pods keep the earlier image, and are replaced together when the node secret changes.
     upgrade --set updateStrategy.type=OnDelete
-    follow helm/flomd/README.md 'resource-policy=keep'
+    follow src/docs/upgrading.md 'resource-policy=keep'
     rotate_and_roll_back
     held
 }

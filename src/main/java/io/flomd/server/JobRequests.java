@@ -66,6 +66,7 @@ final class JobRequests {
         }
         return context.engine().query(LockTable::level) < LockTable.LEVEL_6
                 ? "the cluster cannot run jobs once per period until all nodes run flomd 1.2.0 or later"
+                        + " and flom.cluster.max-level allows table level 6"
                 : null;
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Extracts the fenced code blocks of a Markdown page. */
-final class PageBlocks {
+public final class PageBlocks {
     private static final Pattern BLOCK = Pattern.compile("(?s)\n```\\w*\n(.*?)\n```");
 
     private PageBlocks() {}
@@ -18,7 +18,7 @@ final class PageBlocks {
     }
 
     /** Returns the first block that contains this text. */
-    static String with(String text, Path page) {
+    public static String with(String text, Path page) {
         return of(page).stream()
                 .filter(block -> block.contains(text))
                 .findFirst()

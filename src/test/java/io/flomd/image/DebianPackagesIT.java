@@ -2,6 +2,7 @@ package io.flomd.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.chart.PageBlocks;
 import io.flomd.network.OtherBuilds;
 import io.flomd.network.RunningProcess;
 import io.flomd.testing.Releases;
@@ -71,6 +72,7 @@ class DebianPackagesIT {
                 .as("class archives")
                 .containsPattern("flom\\.(jsa|aot)")
                 .containsPattern("flomd\\.(jsa|aot)");
+        assertThat(run("cat /usr/share/flomd/flomd-alerts.yml")).contains("alert: FlomdDown");
         revokeLock();
         upgradeALibrary();
         assertThat(run(LOG)).contains("keep times and sequences survive a restart");
@@ -137,6 +139,61 @@ class DebianPackagesIT {
         assertThat(host.run("flom -r /kept -o 0 -- echo never").status())
                 .as("the lock outlives the upgrade")
                 .isEqualTo(98);
+    }
+
+    /** The package installs a single server, whereas the chart runs a single server as a cluster of one node. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void upgradeStepsKeepARollbackPossibleUntilTheyAreFinished(boolean cluster) throws IOException {
+        SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
+        for (String name : List.of("flom.deb", "flomd.deb")) {
+            Files.copy(
+                    OtherBuilds.earlierPackage(Releases.LATEST, name),
+                    Files.createDirectories(shared.resolve("old")).resolve(name));
+            Files.move(
+                    shared.resolve(name),
+                    Files.createDirectories(shared.resolve("new")).resolve(name));
+        }
+        host = new DebianHost(shared);
+        // Each of the six installations would spend most of its time on a class archive, which is optional.
+        run("echo 'path-exclude=/usr/share/flom*/bin/*-archive' >/etc/dpkg/dpkg.cfg.d/no-archives");
+        run(INSTALL + "/srv/old/flomd.deb /srv/old/flom.deb");
+        if (cluster) {
+            run(NODE + "systemctl restart flomd");
+        }
+        run("flom -r /before --take=1h");
+
+        followUpgradeStep("./new/flomd.deb");
+        run("flom -r /after --take=1h && flom -r /kept --keep=1h -- true");
+        String job = "flom -r /nightly --once-per=day -- echo ran";
+        assertThat(host.run(job).output()).contains("flom.cluster.max-level");
+
+        followUpgradeStep("--allow-downgrades");
+        requireLocksHeldBy("old");
+
+        followUpgradeStep("./new/flomd.deb");
+        followUpgradeStep("sed -i");
+        assertThat(run(job)).isEqualTo("ran");
+
+        followUpgradeStep("--allow-downgrades");
+        assertThat(run("until journalctl -u flomd | grep -q status=70; do sleep 1; done; journalctl -u flomd"))
+                .contains("flomd " + run("dpkg-deb --field /srv/new/flomd.deb Version") + " or a later release");
+        run(INSTALL + "-o Dpkg::Options::=--force-confold /srv/new/flomd.deb /srv/new/flom.deb");
+        requireLocksHeldBy("new");
+    }
+
+    /** Runs the block of the upgrade guide that contains this text, and answers the questions of apt. */
+    private void followUpgradeStep(String text) {
+        run("set -e; cd /srv\n"
+                + PageBlocks.with(text, Path.of("src", "docs", "upgrading.md"))
+                        .replace("apt install", "apt install -y -o Dpkg::Options::=--force-confold"));
+    }
+
+    /** Checks that the package in this folder is installed, and that its server has the locks of both releases. */
+    private void requireLocksHeldBy(String folder) {
+        assertThat(run("dpkg-query --show --showformat='${Version}' flomd"))
+                .isEqualTo(run("dpkg-deb --field /srv/" + folder + "/flomd.deb Version"));
+        assertThat(run("flom -r /free -- flom --show")).contains("/before", "/after", "/kept");
     }
 
     /**

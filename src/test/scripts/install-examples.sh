@@ -1,0 +1,127 @@
+#!/usr/bin/env bash
+# Installs every example of the chart, upgrades every example of release 1.1.0, and tests evictions and the documented
+# upgrade steps. It sets the status of pods itself, so it needs an API server without kubelets.
+# Usage: src/test/scripts/kubernetes-api.sh src/test/scripts/install-examples.sh [CRD_DIRECTORY]
+# CRD_DIRECTORY holds the CustomResourceDefinitions of cert-manager and the Prometheus Operator. Without it, the API
+# server accepts any content in their objects.
+set -euo pipefail
+earlier_commit=72a7151 earlier_level=5
+definitions=${1:+$(realpath "$1")}
+cd "$(dirname "$0")/../../.."
+nodes=$(kubectl get nodes -o name)
+[ -z "$nodes" ] || { echo 'install-examples.sh: this cluster has nodes; run the script with kubernetes-api.sh' >&2; exit 2; }
+work=$(mktemp -d)
+git -c safe.directory="$PWD" archive "$earlier_commit" helm/flomd | tar x -C "$work"
+earlier=$work/helm/flomd
+exec 3>&1 >"$work/log" 2>&1
+trap '[ $? = 0 ] || tail -n 40 "$work/log" >&3; rm -r "$work"' EXIT
+set -x
+
+passed() { printf '%4d s  %s\n' "$SECONDS" "$*" >&3; }
+secrets() { kubectl get secret -l app.kubernetes.io/instance=flomd -o 'jsonpath={.items[*].data}'; }
+settings() { kubectl get configmap flomd -o 'jsonpath={.data.application\.yml}'; }
+await() { kubectl wait --timeout=2m "--for=jsonpath={$1}=$2" "${@:3}"; }
+
+# Runs the first code block in page $1 that contains the text $2.
+follow() {
+    local commands
+    commands=$(src/test/scripts/page-block.sh "$@")
+    eval "$commands"
+}
+
+# Defines the kind $2 in the API group $1.
+define() {
+    kubectl create -f - <<END
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: ${2,,}s.$1}
+spec:
+  group: $1
+  scope: Namespaced
+  names: {kind: $2, plural: ${2,,}s}
+  versions:
+    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+END
+}
+
+# Installs the chart $2 in the new namespace $1, and waits until Kubernetes has admitted a pod.
+install() {
+    local standard=restricted
+    [[ $1 != *host-network* ]] || standard=privileged
+    kubectl create -f - <<END
+apiVersion: v1
+kind: Namespace
+metadata: {name: $1, labels: {pod-security.kubernetes.io/enforce: $standard}}
+END
+    kubectl config set-context --current --namespace "$1"
+    helm install flomd "${@:2}"
+    await .status.replicas "$(kubectl get statefulset -o 'jsonpath={.items[0].spec.replicas}')" statefulset --all
+}
+
+set_ready() {
+    kubectl patch pod flomd-0 --subresource=status -p "status: {phase: Running, conditions: [{type: Ready, status: '$1'}]}"
+}
+
+# Asks whether kubectl drain could evict the pod.
+evict() {
+    kubectl create --raw '/api/v1/namespaces/single/pods/flomd-0/eviction?dryRun=All' -f - \
+        <<<'{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "flomd-0"}}'
+}
+
+if [ -n "$definitions" ]; then
+    kubectl create -f "$definitions"
+else
+    define cert-manager.io Certificate
+    define monitoring.coreos.com PrometheusRule
+    define monitoring.coreos.com ServiceMonitor
+fi
+kubectl wait --for=condition=Established crd --all
+
+install single helm/flomd --set cluster.enabled=true,cluster.nodes=1,networkPolicy.enabled=true
+set_ready False; evict
+set_ready True; evict
+helm upgrade flomd helm/flomd --reset-then-reuse-values --set podDisruptionBudget.enabled=true
+await .status.currentHealthy 1 pdb/flomd
+{ evict 2>&1 || true; } | grep 'disruption budget'
+set_ready False; evict
+passed 'a single server can be evicted, unless it is ready and its budget is enabled'
+
+follow helm/flomd/README.md tokens.clientTokenSecret=
+settings | grep client-token-file
+[ "$(kubectl get networkpolicy flomd -o 'jsonpath={.spec.ingress[-1].ports[*].port}')" = 'locks http' ]
+passed 'a client token opens the HTTP port to lock clients'
+
+export TAG=next
+for nodes in 1 3; do
+    install "rollback-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes"
+    before=$(settings; secrets)
+    follow src/docs/upgrading.md "max-level=$earlier_level"
+    settings | grep "max-level: $earlier_level"
+    helm rollback flomd
+    [ "$(settings; secrets)" = "$before" ]
+    follow src/docs/upgrading.md "max-level=$earlier_level"
+    follow src/docs/upgrading.md max-level=auto
+    settings | grep 'max-level: auto'
+    passed "the upgrade steps and the rollback apply with cluster.nodes=$nodes"
+done
+
+for values in helm/flomd/examples/*.yaml; do
+    name=$(basename "$values" .yaml)
+    install "$name" helm/flomd -f "$values"
+    # An example cannot know which storage classes a cluster has.
+    [ -z "$(kubectl get pvc -o 'jsonpath={.items[*].spec.storageClassName}')" ]
+    helm uninstall flomd
+    passed "$name installs"
+done
+
+for values in "$earlier/values.yaml" "$earlier"/examples/*.yaml; do
+    name=$(basename "$values" .yaml)
+    install "earlier-$name" "$earlier" -f "$values"
+    before=$(secrets)
+    helm upgrade flomd helm/flomd --reuse-values
+    helm rollback flomd 1
+    helm upgrade flomd helm/flomd -f "$values"
+    [ "$(secrets)" = "$before" ]
+    helm uninstall flomd
+    passed "$name of $earlier_commit upgrades and rolls back"
+done
