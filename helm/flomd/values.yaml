@@ -87,6 +87,9 @@ discovery:
   # -- Use `hostNetwork` to enable multicast discovery. Each pod then binds its ports on its host, so it needs a host of
   # its own. With `none`, clients use the Service's name.
   mode: none
+  # -- Name of this lock service, in the form of a host name. Clients with the same `ServiceName` ignore all other
+  # servers in the multicast group. It requires the mode `hostNetwork`.
+  serviceName: ""
   # -- Multicast group for discovery queries.
   multicastAddress: 239.255.0.1
   # -- UDP port for discovery queries.

@@ -3,6 +3,8 @@ cluster:
   enabled: true
 discovery:
   mode: hostNetwork
+  # Give the clients the same name, as ServiceName in flom.conf.
+  serviceName: locks.example.com
   networkInterface: eth0
 # Run only on hosts that are in the clients' network.
 nodeSelector:

@@ -1,6 +1,8 @@
 # A standalone server with host networking. External clients discover it by multicast.
 discovery:
   mode: hostNetwork
+  # Give the clients the same name, as ServiceName in flom.conf.
+  serviceName: locks.example.com
   networkInterface: eth0
 # Pin the pod to one host, because clients may be configured with its address.
 nodeSelector:

@@ -28,6 +28,7 @@ tls.issuerKind: Issuer
 tls.clientsSecret: ''
 javaOpts: ''
 discovery.mode: none
+discovery.serviceName: ''
 discovery.multicastAddress: 239.255.0.1
 discovery.multicastPort: 28015
 discovery.networkInterface: ''

@@ -12,6 +12,9 @@
 {{- if .Values.ingress.enabled -}}
 {{- $hosts = append $hosts .Values.ingress.host -}}
 {{- end -}}
+{{- with .Values.discovery.serviceName -}}
+{{- $hosts = append $hosts (lower .) -}}
+{{- end -}}
 {{- concat $hosts .Values.allowedHosts | uniq | toYaml -}}
 {{- end -}}
 
@@ -22,6 +25,7 @@
 {{- $network := dict -}}
 {{- if include "flomd.hostNetwork" . -}}
 {{- $_ := set $discovery "enabled" true -}}
+{{- with .Values.discovery.serviceName -}}{{- $_ := set $discovery "service-name" . -}}{{- end -}}
 {{- $_ := set $daemon "multicast-address" .Values.discovery.multicastAddress -}}
 {{- $_ := set $daemon "multicast-port" (int .Values.discovery.multicastPort) -}}
 {{- $_ := set $network "network-interface" .Values.discovery.networkInterface -}}

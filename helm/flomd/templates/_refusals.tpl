@@ -4,6 +4,7 @@ flom.daemon.unicast-port: set service.lockPort instead
 flom.daemon.multicast-address: set discovery.multicastAddress instead
 flom.daemon.multicast-port: set discovery.multicastPort instead
 flom.discovery.enabled: set discovery.mode instead
+flom.discovery.service-name: set discovery.serviceName instead
 flom.discovery.advertised-address: set discovery.mode hostNetwork instead, which advertises the node's address
 flom.network.network-interface: set discovery.networkInterface instead
 flom.http.allowed-hosts: set allowedHosts instead
@@ -63,6 +64,13 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
 {{- include "flomd.refuseTwice" (dict "value" "extraVolumeMounts" "key" "mountPath" "own" (include "flomd.volumeMounts" .) "extra" .Values.extraVolumeMounts) -}}
 {{- if and .Values.networkPolicy.enabled (include "flomd.hostNetwork" .) -}}
 {{- fail "networkPolicy.enabled: a NetworkPolicy does not apply to a pod that uses host networking (discovery.mode: hostNetwork); use the node's firewall" -}}
+{{- end -}}
+{{- with .Values.discovery.serviceName -}}
+  {{- if not (regexMatch "^([A-Za-z0-9]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?[.])+$" (printf "%s." .)) -}}
+    {{- fail (printf "discovery.serviceName: %q is invalid. Use the form of a host name, such as production or locks.example.com" .) -}}
+  {{- else if not (include "flomd.hostNetwork" $) -}}
+    {{- fail (printf "discovery.serviceName: %s has no effect without multicast discovery. Set discovery.mode to hostNetwork, or remove the name" .) -}}
+  {{- end -}}
 {{- end -}}
 {{- if and .Values.ingress.enabled (not .Values.ingress.host) -}}
 {{- fail "ingress.host: must not be empty. Set it to a host name, such as locks.example.com" -}}

@@ -250,7 +250,7 @@ spec:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
             summary: 'Another lock table answers in the multicast group'
-            description: 'Current clients take no locks, and older clients can run two jobs at once.'
+            description: 'Clients that accept both servers take no locks, and older clients can run two jobs at once.'
             {{- include "flomd.runbook" (list $ "FlomdGroupConflict") }}
         {{- end }}
         {{- if .Values.cluster.enabled }}

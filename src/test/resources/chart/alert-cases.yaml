@@ -705,7 +705,7 @@ tests:
               job: flomd
             exp_annotations:
               summary: 'Another lock table answers in the multicast group'
-              description: 'Current clients take no locks, and older clients can run two jobs at once.'
+              description: 'Clients that accept both servers take no locks, and older clients can run two jobs at once.'
       - eval_time: 10m
         alertname: FlomdGroupConflict
         exp_alerts: []

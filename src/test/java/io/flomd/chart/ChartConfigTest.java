@@ -82,6 +82,7 @@ class ChartConfigTest {
             Environment environment = context.getEnvironment();
             assertThat(environment.getProperty("flom.discovery.advertised-address"))
                     .isEqualTo(ChartService.NODE);
+            assertThat(environment.getProperty("flom.discovery.service-name")).isEqualTo("locks.example.com");
             assertThat(output).contains("multicast group 239.255.0.1");
         }
     }

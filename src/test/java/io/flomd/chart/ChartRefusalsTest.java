@@ -120,6 +120,9 @@ class ChartRefusalsTest {
             extraVolumeMounts: [{name: a, mountPath: /config/}]  | extraVolumeMounts: /config is already in use. Choose a different mountPath
             extraObjects: [text]                                 | extraObjects: "text" is not a Kubernetes object
             service: {loadBalancerSourceRanges: [192.0.2.0/24]}  | service.loadBalancerSourceRanges: cannot be used with service.type ClusterIP
+            discovery: {serviceName: production}                 | discovery.serviceName: production has no effect without multicast discovery
+            discovery: {mode: hostNetwork, serviceName: a_b}     | is invalid. Use the form of a host name
+            config: {flom.discovery.service-name: production}    | set discovery.serviceName instead
             podDisruptionBudget: {maxUnavailable: 2}             | podDisruptionBudget.maxUnavailable: evicting 2 pods would leave no majority. The maximum is 1
             {cluster: {enabled: true, nodes: 5}, podDisruptionBudget: {maxUnavailable: 3}} | evicting 3 pods would leave no majority. The maximum is 2
             commonLabels: {app.kubernetes.io/component: locks}   | commonLabels: app.kubernetes.io/component is reserved

@@ -104,6 +104,12 @@ class SecretsTest {
                 .isNotEqualTo(chart.one(Certificate.class).getSpec().secretName());
     }
 
+    @Test
+    void issuedCertificateHasTheServiceName() {
+        RenderedChart chart = Chart.renderValues(Chart.values("tls") + Chart.values("host-network"));
+        assertThat(chart.one(Certificate.class).getSpec().dnsNames()).contains("locks.example.com");
+    }
+
     private static RenderedChart renderInCluster(String values, String secrets) {
         return Chart.renderValues(values + "\nglobal: {StatefulSet: {'': {items: []}}, Secret: {" + secrets + "}}");
     }
