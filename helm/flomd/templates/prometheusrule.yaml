@@ -214,6 +214,16 @@ spec:
             summary: 'The certificate presented to lock clients expires in {{ "{{ $value | humanizeDuration }}" }}'
             description: 'Once it has expired, clients that verify it cannot connect.'
             {{- include "flomd.runbook" (list $ "FlomdCertificateExpires") }}
+        - alert: FlomdPlaintextAllowed
+          expr: >-
+            max by (namespace, job) (max_over_time(flom_tls_plaintext_allowed{ {{- $series -}} }[10m])) > 0
+          for: 24h
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'flomd has accepted clients without TLS for a day'
+            description: 'Move the remaining clients to TLS, and then remove flom.tls.allow-plaintext.'
+            {{- include "flomd.runbook" (list $ "FlomdPlaintextAllowed") }}
         - alert: FlomdNextStartBlocked
           expr: >-
             max by (namespace, job) (flom_next_start_blocked{ {{- $series -}} }) > 0

@@ -643,6 +643,29 @@ tests:
       - eval_time: 10m
         alertname: FlomdCertificateExpires
         exp_alerts: []
+  # The change to TLS takes 25 hours. A restart of the server does not delay the alert.
+  - interval: 5m
+    input_series:
+      - series: 'flom_tls_plaintext_allowed{namespace="locking",job="flomd"}'
+        values: '1x100 stale 1x198 0x6'
+    alert_rule_test:
+      - eval_time: 23h
+        alertname: FlomdPlaintextAllowed
+        exp_alerts: []
+      - eval_time: 24h30m
+        alertname: FlomdPlaintextAllowed
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+            exp_annotations:
+              summary: 'flomd has accepted clients without TLS for a day'
+              description: 'Move the remaining clients to TLS, and then remove flom.tls.allow-plaintext.'
+      - eval_time: 25h20m
+        alertname: FlomdPlaintextAllowed
+        exp_alerts: []
   # A file is invalid for a minute while it is replaced, and later stays invalid.
   - interval: 30s
     input_series:

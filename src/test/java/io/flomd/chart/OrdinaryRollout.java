@@ -44,6 +44,7 @@ record OrdinaryRollout(int pods, int drainScrapes) {
             flom_protocol_errors_total 0
             flom_access_refused_total 0
             flom_http_refused_total{reason="forbidden"} 0
+            flom_tls_plaintext_allowed 0
             flom_next_start_blocked 0
             flom_tls_certificate_expiry_seconds 9000000
             flom_cluster_tls_certificate_expiry_seconds 9000000
