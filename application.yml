@@ -104,6 +104,9 @@ flom:
     # Interval at which the server checks the three PEM files for changes. Changes apply to new connections.
     # Allowed: 100ms to 1h
     reload-interval: 5s
+    # Ports that also serve clients without TLS, as they did before TLS was enabled. Set this only while the clients of
+    # a running installation change to TLS. Allowed: locks, http, or both, separated by a comma
+    allow-plaintext: ""
 
   # Access rules. See security.md for examples.
   access:
@@ -208,6 +211,9 @@ flom:
   discovery:
     # Whether the server replies to discovery queries. Allowed: true or false
     enabled: true
+    # Name of this lock service, the same on all nodes of a cluster. Clients that are given the name ignore all other
+    # servers. Allowed: empty (none), or a name in the form of a host name, such as production or locks.example.com
+    service-name: ""
     # Host name or address that the server announces to clients. By default, the server announces the address that it
     # listens on. Allowed: empty, a host name or an IP address
     advertised-address: ""

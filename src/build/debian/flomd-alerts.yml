@@ -147,6 +147,14 @@ groups:
         annotations:
           summary: The certificate presented to lock clients expires in {{ $value | humanizeDuration }}
           description: Once it has expired, clients that verify it cannot connect.
+      - alert: FlomdPlaintextAllowed
+        expr: max by (job) (max_over_time(flom_tls_plaintext_allowed{job="flomd"}[10m])) > 0
+        for: 24h
+        labels:
+          severity: warning
+        annotations:
+          summary: flomd has accepted clients without TLS for a day
+          description: Move the remaining clients to TLS, and then remove flom.tls.allow-plaintext.
       - alert: FlomdNextStartBlocked
         expr: max by (job) (flom_next_start_blocked{job="flomd"}) > 0
         for: 5m
@@ -175,7 +183,7 @@ groups:
           severity: critical
         annotations:
           summary: Another lock table answers in the multicast group
-          description: Current clients take no locks, and older clients can run two jobs at once.
+          description: Clients that accept both servers take no locks, and older clients can run two jobs at once.
       - alert: FlomdNoLeader
         expr: max by (job) (flom_cluster_leader_known{job="flomd"}) == 0
         for: 1m

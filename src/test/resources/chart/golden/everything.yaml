@@ -559,6 +559,8 @@ spec:
           expr: sum by (namespace, job) (increase(flom_access_refused_total{namespace="locking",job="locks-of-everybody"}[15m])) > 20 or sum by (namespace, job) (increase(flom_http_refused_total{namespace="locking",job="locks-of-everybody",reason=~"wrong-token|forbidden|unknown-host|cross-site"}[15m])) > 20
         - alert: FlomdCertificateExpires
           expr: min by (namespace, job) (flom_tls_certificate_expiry_seconds{namespace="locking",job="locks-of-everybody"}) - time() < 1209600
+        - alert: FlomdPlaintextAllowed
+          expr: max by (namespace, job) (max_over_time(flom_tls_plaintext_allowed{namespace="locking",job="locks-of-everybody"}[10m])) > 0
         - alert: FlomdNextStartBlocked
           expr: max by (namespace, job) (flom_next_start_blocked{namespace="locking",job="locks-of-everybody"}) > 0
         - alert: FlomdDrainStuck

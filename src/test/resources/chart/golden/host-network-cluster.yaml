@@ -54,6 +54,7 @@ data:
         unicast-port: 28015
       discovery:
         enabled: true
+        service-name: locks.example.com
       http:
         allowed-hosts:
         - flomd
@@ -64,6 +65,7 @@ data:
         - ${FLOM_CLUSTER_NODE}.flomd-nodes.locking
         - ${FLOM_CLUSTER_NODE}.flomd-nodes.locking.svc
         - ${FLOM_CLUSTER_NODE}.flomd-nodes.locking.svc.cluster.local
+        - locks.example.com
       network:
         network-interface: eth0
       server:

@@ -18,12 +18,14 @@ data:
         unicast-port: 28015
       discovery:
         enabled: true
+        service-name: locks.example.com
       http:
         allowed-hosts:
         - flomd
         - flomd.locking
         - flomd.locking.svc
         - flomd.locking.svc.cluster.local
+        - locks.example.com
       network:
         network-interface: eth0
       server:
@@ -307,6 +309,8 @@ spec:
           expr: sum by (namespace, job) (increase(flom_access_refused_total{namespace="locking",job="flomd"}[15m])) > 20 or sum by (namespace, job) (increase(flom_http_refused_total{namespace="locking",job="flomd",reason=~"wrong-token|forbidden|unknown-host|cross-site"}[15m])) > 20
         - alert: FlomdCertificateExpires
           expr: min by (namespace, job) (flom_tls_certificate_expiry_seconds{namespace="locking",job="flomd"}) - time() < 1209600
+        - alert: FlomdPlaintextAllowed
+          expr: max by (namespace, job) (max_over_time(flom_tls_plaintext_allowed{namespace="locking",job="flomd"}[10m])) > 0
         - alert: FlomdNextStartBlocked
           expr: max by (namespace, job) (flom_next_start_blocked{namespace="locking",job="flomd"}) > 0
         - alert: FlomdDrainStuck

@@ -245,6 +245,17 @@ spec:
             summary: The certificate presented to lock clients expires in {{ $value | humanizeDuration }}
             description: Once it has expired, clients that verify it cannot connect.
             runbook_url: https://runbooks.example.com/flomd/FlomdCertificateExpires.md
+        - alert: FlomdPlaintextAllowed
+          expr: max by (namespace, job) (max_over_time(flom_tls_plaintext_allowed{namespace="locking",job="flomd"}[10m])) > 0
+          for: 24h
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: flomd has accepted clients without TLS for a day
+            description: Move the remaining clients to TLS, and then remove flom.tls.allow-plaintext.
+            runbook_url: https://runbooks.example.com/flomd/FlomdPlaintextAllowed.md
         - alert: FlomdNextStartBlocked
           expr: max by (namespace, job) (flom_next_start_blocked{namespace="locking",job="flomd"}) > 0
           for: 5m

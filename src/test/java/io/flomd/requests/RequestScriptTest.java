@@ -49,7 +49,10 @@ class RequestScriptTest {
             tcp-keepalive-intvl tcp-keepalive-probes heartbeat reconnect-timeout tls-certificate tls-private-key \
             tls-ca-certificate tls-check-peer-id ignore-signal signal-list daemon-trace-file command-trace-file \
             append-trace-file quiesce-exit immediate-exit unique-id debug-feature show json mine watch console release \
-            show-url help-all kill-mode replace give-back tls-check-host-name token-file""";
+            show-url help-all kill-mode replace give-back tls-check-host-name token-file service-name""";
+
+    /** Options of scheduled jobs, which only the command offers, so no other interface can disagree with it. */
+    private static final List<String> JOB_OPTIONS = List.of("once-per", "run-id", "retries", "overdue-after", "forget");
 
     /** Options of the flom command that are used by steps other than {@link Ask}. */
     private static final List<String> COMMAND_STEPS = List.of("extend", "release-key");
@@ -159,6 +162,7 @@ class RequestScriptTest {
     void generatedScriptsCoverEveryOptionOfFlomCommand() {
         Set<String> known = new TreeSet<>(List.of(OTHER_COMMAND_OPTIONS.split(" ")));
         known.addAll(COMMAND_STEPS);
+        known.addAll(JOB_OPTIONS);
         asks(Via::isCommand)
                 .flatMap(ask -> CommandParty.options(ask, "key").stream())
                 .forEach(option -> known.add(nameOf(option.substring(2))));

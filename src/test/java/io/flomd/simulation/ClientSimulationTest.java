@@ -96,7 +96,7 @@ class ClientSimulationTest {
         OptionalLong seed = LongStream.range(0, 2_000)
                 .filter(one -> run.apply(one).contains(fault.violation))
                 .findFirst();
-        assertThat(seed).isPresent();
+        assertThat(seed).as("a seed that finds %s", fault).isPresent();
         System.out.println(fault + " is found with seed " + seed.getAsLong() + ": " + run.apply(seed.getAsLong()));
         assertThat(new Run().apply(seed.getAsLong())).isEmpty();
     }
