@@ -65,6 +65,16 @@ final class ClientHost implements PlayedSession.Host {
         strand();
     }
 
+    /** Holds back the answers for this long. When they arrive, no request gets out any more. */
+    void cutOffAfterLateAnswers(long micros) {
+        isCutOff = true;
+        wires.forEach(wire -> wire.in.isShut = true);
+        scheduler.after(micros, () -> wires.forEach(wire -> {
+            wire.out.isShut |= isCutOff;
+            wire.in.open();
+        }));
+    }
+
     /** Holds back one or both directions of each open connection, as a firewall that has forgotten it does. */
     void strand() {
         for (Wire wire : wires) {

@@ -129,7 +129,7 @@ final class ClientSimulation implements LogWitness {
     private void strike() {
         SimulatedApplication victim = applications.get(random.nextInt(applications.size()));
         int node = random.nextInt(nodes.length);
-        switch (isOrdinaryDay ? 8 + random.nextInt(2) : random.nextInt(11)) {
+        switch (isOrdinaryDay ? 8 + random.nextInt(2) : random.nextInt(12)) {
             case 0 -> fault(victim.host::cutOff, victim.host::heal);
             case 1, 2 -> fault(victim.host::strand, victim.host::heal);
             case 3 -> pause(victim);
@@ -137,6 +137,7 @@ final class ClientSimulation implements LogWitness {
             case 5 -> fault(nodes[node]::cutOne, () -> {});
             case 8, 10 -> stop(List.of(node));
             case 9 -> stop(IntStream.range(0, nodes.length).boxed().toList());
+            case 11 -> fault(() -> victim.host.cutOffAfterLateAnswers(random.nextLong(20 * SECOND)), victim.host::heal, 50 * SECOND);
             default -> {
                 if (nodes[node].isRunning() && !stopping.contains(node)) {
                     fault(() -> kill(node), () -> start(node));
@@ -175,6 +176,11 @@ final class ClientSimulation implements LogWitness {
         exit.run();
         logs[node].close();
         long graceMicros = ClusterNode.RESTART_GRACE.toNanos() / 1_000;
+        if (!isOrdinaryDay && random.nextInt(3) == 0) {
+            // This client has heard the promise, but may be unable to return when the server does.
+            ClientHost absent = applications.get(random.nextInt(applications.size())).host;
+            scheduler.after(SECOND, () -> fault(absent::cutOff, absent::heal, random.nextLong(2 * graceMicros)));
+        }
         scheduler.after(random.nextLong(isOrdinaryDay ? graceMicros / 2 : graceMicros * 3 / 2), () -> {
             // A promise must not depend on the wall clock.
             nodes[node].time.setWall(nodes.length == 1 ? random.nextLong(-3_600 * SECOND, 3_600 * SECOND) : 0);
@@ -205,10 +211,14 @@ final class ClientSimulation implements LogWitness {
     }
 
     private void fault(Runnable begin, Runnable end) {
+fault(begin, end, random.nextLong((random.nextBoolean() ? 10 : 70) * SECOND));
+}
+
+private void fault(Runnable begin, Runnable end, long micros) {
         faults++;
         begin.run();
         applications.forEach(application -> application.observe(false));
-        scheduler.after(random.nextLong((random.nextBoolean() ? 10 : 70) * SECOND), () -> {
+        scheduler.after(micros, () -> {
             faults--;
             applications.forEach(application -> application.observe(false));
             end.run();

@@ -24,7 +24,7 @@ class ClientSimulationTest {
 
     enum Fault {
         LEASE_COUNTED_FROM_THE_ANSWER("client/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
-        LEASE_ENDED_WHILE_HOLDERS_STOP("client/LeaseSession", "onSilence", "stopByNanos", "nowNanos", "that has ended"),
+        LEASE_ENDED_WHILE_HOLDERS_STOP("client/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
         ONE_LONG_ATTEMPT("client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
         LATE_ANSWERS_IGNORED("client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
         NO_WAIT_FOR_A_SERVER("client/Patience", "of", "mayWait", "false", "has given up"),

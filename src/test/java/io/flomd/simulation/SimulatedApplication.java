@@ -164,6 +164,14 @@ final class SimulatedApplication {
                     wasPaused() || chanceMicros < scheduler.nowMicros() - RENEWAL_PERIOD_MICROS,
                     this + " has lost a lock that it could have renewed: " + loss);
             host.after(nanosToStop - Math.min(nanosToStop, 2_000), () -> end(Outcome.LOST));
+            if (random.nextInt(4) == 0) {
+                // The network returns just too late, and another job begins while this one is still stopping.
+                host.after(0, () -> {
+                    observe(false);
+                    host.heal();
+                    startJob();
+                });
+            }
         }
 
         private boolean end(Outcome outcome) {
