@@ -288,7 +288,8 @@ final class LeaseRequest {
 
     private FlomMessage onWire(Message message) {
         if (message.verb() == Verb.RELEASE) {
-            return new FlomMessage.Unlock(request.resource().bytesAsText(), rollback, number);
+boolean isAwaited = !machine.isRecorded(!rollback && request.isTransactional());
+            return new FlomMessage.Unlock(request.resource().bytesAsText(), rollback, number, !isAwaited);
         }
         boolean acquires = message.verb() == Verb.ACQUIRE;
         long limitMillis = acquires ? limitMillis(message.nanos()) : 0;

@@ -101,11 +101,12 @@ final class FastRequestParser {
         require(MessageWriter.ROLLBACK);
         boolean rollback = number() != 0;
         int request = requestNumber();
+boolean background = skip(MarkupName.BACKGROUND.attribute) && number() != 0;
         require(MessageWriter.BLANK_CLOSE);
         require(MessageWriter.END);
         return unexpected
                 ? null
-                : new FlomMessage.Unlock(Base64Name.decode(bytes, nameFrom, nameTo), rollback, request);
+                : new FlomMessage.Unlock(Base64Name.decode(bytes, nameFrom, nameTo), rollback, request, background);
     }
 
     /** Skips the word if it comes next, and returns whether it did. */

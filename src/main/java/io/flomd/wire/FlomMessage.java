@@ -369,8 +369,11 @@ public sealed interface FlomMessage {
      * unlock_8: a client releases a lock. The server answers only if the lock belongs to a lease.
      *
      * @param request number of the lock in its lease (flomd's extension); 0 for a lock of the connection
+     * @param background whether no caller waits for the answer (flomd's extension)
      */
-    record Unlock(String name, boolean rollback, long request) implements FlomMessage {
+    record Unlock(String name, boolean rollback, long request, boolean background) implements FlomMessage {
+public Unlock(String name, boolean rollback, long request) { this(name, rollback, request, false); }
+
         public Unlock(String name, boolean rollback) {
             this(name, rollback, 0);
         }

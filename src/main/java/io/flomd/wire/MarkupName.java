@@ -64,6 +64,7 @@ enum MarkupName {
     ATTACH,
     PROMISE,
     RESUME,
+    BACKGROUND,
     UNKNOWN;
 
     private static final MarkupName[][] BY_LENGTH = byLength();

@@ -65,16 +65,16 @@ enum Library {
         return ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port));
     }
 
-    /** Uses a lease as the Spring Boot starter does with crash detection, and waits for each release. */
+    /**
+     * Uses a lease as the Spring Boot starter does with crash detection. Each lock is a transactional sequence, whose
+     * release the client waits for, as the other libraries do.
+     */
     private static NamedLock.Source flomdWithLease(int port) {
-        ConfirmedReleases releases = new ConfirmedReleases();
-        FlomClient client = new FlomClient(
-                settings(port)
-                        .lease(Duration.ofSeconds(30))
-                        .crashDetection(true)
-                        .build(),
-                releases);
-        return name -> releases.of(client.lock(name));
+        FlomClient client = new FlomClient(settings(port)
+                .lease(Duration.ofSeconds(30))
+                .crashDetection(true)
+                .build());
+        return name -> NamedLock.of(client.lock("_S_" + name + "[1]"));
     }
 
     private static NamedLock.Source flomd(int port) {
