@@ -176,8 +176,11 @@ public final class FlomCommand {
     }
 
     private void printNameHints(CommandSettings settings) {
+        boolean asksForElements = settings.line.has(Options.ELEMENT)
+                || settings.line.has(Options.RESOURCE_QUANTITY)
+                || settings.resourceQuantity > 1;
         for (String name : settings.nameHint ? settings.typedNames : List.<String>of()) {
-            String hint = SetHint.of(name, settings.line.has(Options.ELEMENT) || settings.resourceQuantity > 1);
+            String hint = SetHint.of(name, asksForElements);
             if (hint != null) {
                 output.err(hint);
             }

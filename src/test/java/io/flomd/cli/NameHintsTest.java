@@ -150,6 +150,18 @@ class NameHintsTest {
         assertThat(errOf("backup.lock", "--name-hint=yes")).startsWith(hint);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-q 1", "-q 2", "--resource-quantity=1", "--element=red"})
+    void doesNotWarnOfSetWhenCommandLineAsksForElements(String options) {
+        assertThat(errOf("red.green", options.split(" "))).isEqualTo(errOf("red.green", "--name-hint=no"));
+    }
+
+    @Test
+    void warnsOfSetWhenConfigurationFileRepeatsDefaultQuantity() throws IOException {
+        Files.writeString(home.resolve(".flom"), "[Resource]\nQuantity=1\n");
+        assertThat(errOf("red.green")).contains("is a set of 2 elements");
+    }
+
     /** Runs flom with this name and no server, and returns its stderr. */
     private String errOf(String name, String... options) {
         List<String> args = new ArrayList<>(List.of(options));
