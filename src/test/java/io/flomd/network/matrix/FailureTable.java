@@ -76,7 +76,7 @@ final class FailureTable {
             case PROXY_DIES -> leaseSurvives("A proxy dies.", client, KILL_AFTER, HANDOVER);
             case SERVER_CRASHES ->
                 cell.layout() == Layout.IN_MEMORY
-                        ? new Row("A standalone server restarts.", "any", SILENT_STOP, HANDOVER)
+                        ? new Row("A server in memory restarts.", "any", SILENT_STOP, HANDOVER)
                         : leaseSurvives("A persistent server crashes and restarts.", client, SILENT_STOP, LOSS_GRACE);
             case RESTART, UPGRADE, REBOOT ->
                 Row.keeping("A persistent server is restarted, upgraded or rebooted.", "any");
@@ -113,7 +113,7 @@ final class FailureTable {
         String failure = "The client is killed with its job.";
         // A client that is killed with an unread grant or response resets its connection.
         if (client.attachesLease() && !cell.proxied() && cell.moment() == Moment.HOLDING) {
-            return new Row(failure, "[attached lease](#crashed-holders)", 0, CRASH_DELAY + HANDOVER);
+            return new Row(failure, "[lease with crash detection](#crashed-holders)", 0, CRASH_DELAY + HANDOVER);
         }
         return client.hasLease()
                 ? new Row(failure, "other lease", 0, SESSION)
