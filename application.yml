@@ -76,7 +76,7 @@ flom:
     # How deadlocks are handled: "end" refuses the newest request, "report" just logs and counts the deadlock, and
     # "ignore" disables detection. Allowed: end, report or ignore
     deadlocks: end
-    # Time zone of timestamp resources, such as Europe/Rome. By default, a standalone server uses its host's zone, and a
+    # Time zone of timestamp resources, such as Europe/Rome. By default, a server in memory uses its host's zone, and a
     # cluster continues to use the zone stored in its lock table.
     # Allowed: empty (the server's time zone), or a time zone such as Europe/Rome, UTC or +01:00
     time-zone: ""
@@ -204,7 +204,7 @@ flom:
     # Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most containers block
     # io_uring, and the server then fails to start. Allowed: epoll or io_uring
     transport: epoll
-    # Number that a standalone server includes in session IDs. Allowed: 0 to 65535
+    # Number that a server in memory includes in session IDs. Allowed: 0 to 65535
     node-id: 0
 
   # Replies to multicast discovery queries.

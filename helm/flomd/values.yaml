@@ -188,7 +188,7 @@ readinessProbe:
 preStopSeconds: 5
 
 # -- Seconds that a pod has to stop, including preStopSeconds. Holders can use all but the last 10 seconds to finish. A
-# standalone server grants no locks once preStopSeconds have passed.
+# single server grants no locks once preStopSeconds have passed.
 terminationGracePeriodSeconds: 30
 
 # -- Security context of the pod.

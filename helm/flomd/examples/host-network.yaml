@@ -1,4 +1,4 @@
-# A standalone server with host networking. External clients discover it by multicast.
+# A single server with host networking. External clients discover it by multicast.
 discovery:
   mode: hostNetwork
   # Give the clients the same name, as ServiceName in flom.conf.

@@ -9,7 +9,7 @@ import { ask, Problem } from './server.js';
 export let info = null;
 
 /**
- * The last response to `GET /cluster`, or null for a standalone server.
+ * The last response to `GET /cluster`, or null for a server in memory.
  *
  * @type {Cluster | null}
  */

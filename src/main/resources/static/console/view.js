@@ -43,7 +43,7 @@ export function view(load, concerns) {
 }
 
 /** Returns a sentence that explains what happens to locks if the server has stopped. */
-const meaning = () => (info?.alone === true ? 'If this standalone server has stopped, all its locks are lost.'
+const meaning = () => (info?.alone === true ? 'If this server in memory has stopped, all its locks are lost.'
   : hasPeers() ? 'If only this node has stopped, the other nodes continue, and only its own clients lose their locks.'
     : cluster ? 'If this server has stopped, leases and keep times survive its restart.' : '');
 

@@ -35,7 +35,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param eventLoops Number of threads that serve connections; auto means half the number of processors.
  * @param transport Linux I/O interface: epoll or io_uring. With many busy clients, io_uring is faster. However, most
  *     containers block io_uring, and the server then fails to start.
- * @param nodeId Number that a standalone server includes in session IDs.
+ * @param nodeId Number that a server in memory includes in session IDs.
  */
 @ConfigurationProperties("flom.server")
 public record ServerProperties(
