@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-/** Checks that the tables in spring.md list every setting of the starter and of the test library. */
+/** Checks that the tables of the Spring pages list every setting of the starter and of the test library. */
 class StarterSettingsPageTest {
     private static final String CLIENT_PREFIX = "flom.client";
     private static final Path TEST_CONFIGURATION =
@@ -51,7 +51,7 @@ class StarterSettingsPageTest {
 
     private static Map<String, String> documentedDefaults(String prefix) {
         Map<String, String> defaults = new LinkedHashMap<>();
-        String page = DocShell.read(Path.of("src/docs/spring.md"));
+        String page = DocShell.read(Path.of("src/docs/spring-reference.md")) + DocShell.read(Path.of("src/docs/spring.md"));
         for (MatchResult row : ROW.matcher(page).results().toList()) {
             if (row.group(1).startsWith(prefix + ".")) {
                 defaults.put(row.group(1), row.group(2) == null ? "" : row.group(2));
