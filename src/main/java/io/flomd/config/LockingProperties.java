@@ -25,8 +25,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxLeasesPerSource Maximum number of leases opened by one source; 0 means no limit.
  * @param deadlocks How deadlocks are handled: "end" refuses the newest request, "report" just logs and counts the
  *     deadlock, and "ignore" disables detection.
- * @param timeZone Time zone of timestamp resources, such as Europe/Rome. By default, a server in memory uses its
- *     host's zone, and a cluster continues to use the zone stored in its lock table.
+ * @param timeZone Time zone of timestamp resources, such as Europe/Rome. By default, a server in memory uses its host's
+ *     zone, and a cluster continues to use the zone stored in its lock table.
  */
 @ConfigurationProperties("flom.locking")
 public record LockingProperties(

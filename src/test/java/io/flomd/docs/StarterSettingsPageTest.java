@@ -51,7 +51,8 @@ class StarterSettingsPageTest {
 
     private static Map<String, String> documentedDefaults(String prefix) {
         Map<String, String> defaults = new LinkedHashMap<>();
-        String page = DocShell.read(Path.of("src/docs/spring-reference.md")) + DocShell.read(Path.of("src/docs/spring.md"));
+        String page =
+                DocShell.read(Path.of("src/docs/spring-reference.md")) + DocShell.read(Path.of("src/docs/spring.md"));
         for (MatchResult row : ROW.matcher(page).results().toList()) {
             if (row.group(1).startsWith(prefix + ".")) {
                 defaults.put(row.group(1), row.group(2) == null ? "" : row.group(2));
