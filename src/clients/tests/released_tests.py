@@ -25,6 +25,7 @@ RELEASES = ("14b7b1b", "72a7151")
 TARGET = PROJECT / "target"
 EXCEPTIONS = PROJECT / "src/test/resources/api/corrected.txt"
 STEP_TIMEOUT = 3600
+NOT_RUN = "(not run)"
 
 
 class Failure(NamedTuple):
@@ -43,7 +44,8 @@ class Outcome(NamedTuple):
 class Release:
     """The sources of a release, in which today's libraries replace its own."""
 
-    def __init__(self, commit: str) -> None:
+    def __init__(self, commit: str, omitted: list[str]) -> None:
+        self._omitted = omitted
         self.folder = TARGET / "released-tests" / commit
         self._target = self.folder / "target"
         self._classes = self._target / "released-classes"
@@ -91,7 +93,7 @@ class Release:
 
     def unit_tests(self, package: str) -> Outcome:
         """Run the tests of a package, except those that directly use the internal class after which they are named."""
-        tests = []
+        tests = [f"!{test}" for test in self._omitted]
         for test in sorted(self.folder.glob(f"src/test/java/io/flomd/{package}/*Test.java")):
             subject = self.folder / f"src/main/java/io/flomd/{package}/{test.stem.removesuffix('Test')}.java"
             is_internal = subject.exists() and "\npublic " not in subject.read_text()
@@ -179,7 +181,7 @@ def read_exceptions() -> dict[tuple[str, str], list[Failure]]:
 
 def problems_of(outcome: Outcome, expected: list[Failure]) -> list[str]:
     unlisted = [failure for failure in outcome.failures if not any(one.covers(failure) for one in expected)]
-    stale = [one for one in expected if not any(map(one.covers, outcome.failures))]
+    stale = [one for one in expected if one.message != NOT_RUN and not any(map(one.covers, outcome.failures))]
     return [
         *([] if outcome.tests else ["No test has run."]),
         *(f"This failure is not listed: {test} {message[:1000]}" for test, message in unlisted),
@@ -195,7 +197,7 @@ def main() -> int:
     expected = read_exceptions()
     has_failed = False
     for commit in arguments.releases:
-        release = Release(commit)
+        release = Release(commit, [one.test for one in expected[commit, "client"] if one.message == NOT_RUN])
         for part in arguments.parts:
             start = time.monotonic()
             outcome = PARTS[part](release)

@@ -17,10 +17,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailoverDecisionsTest {
     private static final LockRequest REQUEST = LockRequest.of("r");
     private static final long SECOND = 1_000_000_000;
-    private static final FlomException CLOSED = new ServerUnavailableException(ReturnCode.RECV_ERROR, "closed", null);
-    private static final FlomException GONE = new ServerUnavailableException("no server", null);
-    private static final Map<String, FlomException> FAILURES =
-            Map.of("gone", GONE, "closed", CLOSED, "silent", Refusals.silence("a"), "refused", Refusals.noLeases("a"));
+    private final FlomException closed = new ServerUnavailableException(ReturnCode.RECV_ERROR, "closed", null);
+    private final FlomException gone = new ServerUnavailableException("no server", null);
+    private final Map<String, FlomException> failures =
+            Map.of("gone", gone, "closed", closed, "silent", Refusals.silence("a"), "refused", Refusals.noLeases("a"));
 
     private final ClientSettings.Builder settings =
             ClientSettings.builder(new ServerAddress.Tcp("x", 1)).reconnectTimeout(Duration.ofSeconds(60));
@@ -59,15 +59,28 @@ class FailoverDecisionsTest {
     })
     void newRequestWaitsForServer(long wait, String failure, boolean hasOthers, long millis, FailureKind reported) {
         Patience patience = patience(wait);
-        long end = giveUpNanos(patience, FAILURES.get(failure), hasOthers, 0);
+        long end = giveUpNanos(patience, failures.get(failure), hasOthers, 0);
         assertThat(end).isEqualTo(millis * 1_000_000);
         assertThat(FailureKind.of(patience.failure(end))).isEqualTo(reported);
     }
 
+@Test
+void pausesDoubleUpToTheirMaximum() {
+assertThat(Failover.pauseNanos(1)).isPositive().isEqualTo(2 * Failover.pauseNanos(0));
+assertThat(Failover.pauseNanos(Integer.MAX_VALUE)).isEqualTo(Failover.MAX_PAUSE_NANOS);
+}
+
+@Test
+void answerTimeoutOfRequestThatDoesNotWaitCountsFromTheCall() {
+LockRequest request = REQUEST.notWaiting();
+Patience late = new Patience(Patience.Limits.of(request, settings.build()), request, settings.build(), 0, 2 * SECOND);
+assertThat(late.endNanos()).isEqualTo(5 * SECOND);
+}
+
     @Test
     void shortAnswerTimeoutLimitsWaitForServer() {
         settings.answerTimeout(Duration.ofSeconds(2));
-        assertThat(giveUpNanos(patience(-1), GONE, false, 0)).isEqualTo(2 * SECOND);
+        assertThat(giveUpNanos(patience(-1), gone, false, 0)).isEqualTo(2 * SECOND);
     }
 
     @ParameterizedTest
@@ -101,8 +114,8 @@ class FailoverDecisionsTest {
     void requestTimeoutAppliesWhileReconnecting() {
         Patience patience = patience(5_000);
         patience.onQueued(0);
-        patience.onQueueLost(CLOSED, SECOND);
-        assertThat(giveUpNanos(patience, GONE, false, SECOND)).isEqualTo(5 * SECOND);
+        patience.onQueueLost(closed, SECOND);
+        assertThat(giveUpNanos(patience, gone, false, SECOND)).isEqualTo(5 * SECOND);
         assertThat(patience.failure(5 * SECOND))
                 .isInstanceOfSatisfying(
                         LockNotAcquiredException.class,
@@ -114,10 +127,10 @@ class FailoverDecisionsTest {
     void restartsReconnectTimeoutUnlessServerIsInCrashLoop(long missingNanos, long seconds) {
         Patience patience = patience(-1);
         patience.onQueued(0);
-        patience.onQueueLost(CLOSED, 0);
+        patience.onQueueLost(closed, 0);
         patience.onQueued(50 * SECOND - Patience.MIN_QUEUED_NANOS + missingNanos);
-        patience.onQueueLost(CLOSED, 50 * SECOND);
-        assertThat(giveUpNanos(patience, GONE, false, 50 * SECOND)).isEqualTo(seconds * SECOND);
+        patience.onQueueLost(closed, 50 * SECOND);
+        assertThat(giveUpNanos(patience, gone, false, 50 * SECOND)).isEqualTo(seconds * SECOND);
     }
 
     @Test

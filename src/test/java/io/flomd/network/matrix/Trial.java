@@ -215,7 +215,7 @@ final class Trial {
         return findings;
     }
 
-    /** Judges the return of the only server. No known defect can cover these violations. */
+    /** Judges the return of the only server. */
     Set<Violation> serverViolations() {
         return Judge.outage(cell.fault(), isServing ? OptionalLong.of(nextFrom - struck) : OptionalLong.empty());
     }
