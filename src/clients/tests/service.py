@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import http.client
 import json
 import secrets
@@ -22,6 +23,7 @@ CLIENT_TOKEN = secrets.token_hex(16)
 OPERATOR_TOKEN = secrets.token_hex(16)
 TIMEOUT = 90
 START_TIMEOUT = 300
+UNUSED_PORTS = iter(range(11_000 + secrets.randbelow(15_000), 28_000))
 
 
 def eventually(description: str, condition: Callable[[], T | None], timeout: float = TIMEOUT) -> T:
@@ -34,10 +36,12 @@ def eventually(description: str, condition: Callable[[], T | None], timeout: flo
 
 
 def free_ports(count: int) -> list[int]:
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [each.getsockname()[1] for each in sockets]
-    for each in sockets:
-        each.close()
+    """Return ports below the ephemeral range, so that no other socket gets them while a server starts or restarts."""
+    ports: list[int] = []
+    while len(ports) < count:
+        port = next(UNUSED_PORTS)
+        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            ports.append(port)
     return ports
 
 
