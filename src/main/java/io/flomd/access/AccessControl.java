@@ -15,7 +15,9 @@ import java.util.List;
  * @param isDryRun whether {@code rules} only report what they would deny
  */
 public record AccessControl(AccessRules rules, AccessRules fallback, boolean isDryRun, Listener listener) {
-private static final AccessAction[] LOCK_ACTIONS = {AccessAction.LOCK, AccessAction.WAIT, AccessAction.CREATE, AccessAction.PRIORITY, AccessAction.REPLACE};
+    private static final AccessAction[] LOCK_ACTIONS = {
+        AccessAction.LOCK, AccessAction.WAIT, AccessAction.CREATE, AccessAction.PRIORITY, AccessAction.REPLACE
+    };
 
     /** Allows everything except a shutdown. */
     public static final AccessControl OPEN = new AccessControl(
@@ -48,13 +50,15 @@ private static final AccessAction[] LOCK_ACTIONS = {AccessAction.LOCK, AccessAct
                 && (options.group() == null || allows(subject, AccessAction.REPLACE, resource, mode));
     }
 
-/** Whether {@link #allowsLock} can refuse or report any request of this client. */
-public boolean restrictsLocks(AccessSubject subject) {
-for (AccessAction action : LOCK_ACTIONS) {
-if (rules.hasRuleFor(action) || fallback.hasRuleFor(action)) { return true; }
-}
-return subject.hasRemovedToken();
-}
+    /** Whether {@link #allowsLock} can refuse or report any request of this client. */
+    public boolean restrictsLocks(AccessSubject subject) {
+        for (AccessAction action : LOCK_ACTIONS) {
+            if (rules.hasRuleFor(action) || fallback.hasRuleFor(action)) {
+                return true;
+            }
+        }
+        return subject.hasRemovedToken();
+    }
 
     private boolean allows(AccessSubject subject, AccessAction action, ResourceName resource, LockMode mode) {
         // If no rule concerns this action, which is the usual case, allow it without allocating an AccessRequest.

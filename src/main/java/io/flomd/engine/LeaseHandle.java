@@ -32,8 +32,12 @@ public interface LeaseHandle extends AutoCloseable {
     /** Releases a lock or withdraws its request; see {@link io.flomd.table.model.LeaseCommand.Release}. */
     void release(long number, boolean rollback);
 
-/** Like {@link #release}, for a client that does not wait for the reply, so that the engine may delay it briefly. */
-default void releaseInBackground(long number, boolean rollback) { release(number, rollback); }
+    /**
+     * Like {@link #release}, for a client that does not wait for the reply, so that the engine may delay it briefly.
+     */
+    default void releaseInBackground(long number, boolean rollback) {
+        release(number, rollback);
+    }
 
     /** See {@link io.flomd.table.model.LeaseCommand.TellJob}. */
     void tellJob(JobMessage message, long wallMillis);

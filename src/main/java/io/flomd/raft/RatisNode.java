@@ -62,7 +62,7 @@ final class RatisNode implements AutoCloseable {
     final Followers followers = new Followers();
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-private volatile long lastReplied;
+    private volatile long lastReplied;
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean mayVote;
     private volatile long electableNanos = System.nanoTime();
@@ -283,7 +283,7 @@ private volatile long lastReplied;
         if (!(current instanceof RaftClientAsynchronousProtocol local)) {
             return CompletableFuture.failedFuture(new IllegalStateException("this node is not a member yet"));
         }
-long call = calls.incrementAndGet();
+        long call = calls.incrementAndGet();
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(self)
                 .setServerId(server.getId())
@@ -295,7 +295,10 @@ long call = calls.incrementAndGet();
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            return local.submitClientRequestAsync(request).thenAccept(reply -> {lastReplied = call; complete(reply);});
+            return local.submitClientRequestAsync(request).thenAccept(reply -> {
+                lastReplied = call;
+                complete(reply);
+            });
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

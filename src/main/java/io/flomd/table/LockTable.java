@@ -406,12 +406,12 @@ public final class LockTable {
         return resource != null && (resource.waiterCount() > 0 || creationWaits.areAwaited(resource));
     }
 
-/** Whether the request of a lease holds a single lock for whose resource nobody waits. */
-public boolean holdsUncontended(LeaseKey key, long number) {
-Lease lease = leases.find(key);
-Lease.Request request = lease == null ? null : lease.requests.get(number);
-return request != null && request.compound() == null && request.isHeld() && !isAwaited(request.claim().name);
-}
+    /** Whether the request of a lease holds a single lock for whose resource nobody waits. */
+    public boolean holdsUncontended(LeaseKey key, long number) {
+        Lease lease = leases.find(key);
+        Lease.Request request = lease == null ? null : lease.requests.get(number);
+        return request != null && request.compound() == null && request.isHeld() && !isAwaited(request.claim().name);
+    }
 
     /**
      * Returns the keys of clients' leases, in order of session id.

@@ -101,7 +101,7 @@ final class FastRequestParser {
         require(MessageWriter.ROLLBACK);
         boolean rollback = number() != 0;
         int request = requestNumber();
-boolean background = skip(MarkupName.BACKGROUND.attribute) && number() != 0;
+        boolean background = skip(MarkupName.BACKGROUND.attribute) && number() != 0;
         require(MessageWriter.BLANK_CLOSE);
         require(MessageWriter.END);
         return unexpected

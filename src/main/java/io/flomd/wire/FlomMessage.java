@@ -372,7 +372,9 @@ public sealed interface FlomMessage {
      * @param background whether no caller waits for the answer (flomd's extension)
      */
     record Unlock(String name, boolean rollback, long request, boolean background) implements FlomMessage {
-public Unlock(String name, boolean rollback, long request) { this(name, rollback, request, false); }
+        public Unlock(String name, boolean rollback, long request) {
+            this(name, rollback, request, false);
+        }
 
         public Unlock(String name, boolean rollback) {
             this(name, rollback, 0);

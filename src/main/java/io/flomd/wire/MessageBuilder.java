@@ -165,7 +165,9 @@ final class MessageBuilder {
                         int32(POSITION),
                         text(WARNING),
                         CompoundAnswer.parse(text(MarkupName.LOCKS), optionalName()));
-            case UNLOCK -> new FlomMessage.Unlock(name(), int32(ROLLBACK) != 0, requestNumber(), int32(MarkupName.BACKGROUND) != 0);
+            case UNLOCK ->
+                new FlomMessage.Unlock(
+                        name(), int32(ROLLBACK) != 0, requestNumber(), int32(MarkupName.BACKGROUND) != 0);
             case PING -> {
                 LeaseReplyAttributes loss = leaseReply();
                 yield new FlomMessage.Ping(step, loss, loss == null ? null : optionalName());

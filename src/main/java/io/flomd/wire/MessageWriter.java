@@ -66,7 +66,7 @@ public final class MessageWriter {
             sink.put(UNLOCK_8).put(RESOURCE).put(base64(unlock.name()));
             sink.put(ROLLBACK).flag(unlock.rollback());
             putUnlessZero(sink, REQUEST.attribute, unlock.request());
-putUnlessZero(sink, MarkupName.BACKGROUND.attribute, unlock.background() ? 1 : 0);
+            putUnlessZero(sink, MarkupName.BACKGROUND.attribute, unlock.background() ? 1 : 0);
             sink.put(BLANK_CLOSE);
         } else if (message instanceof FlomMessage.Ping ping) {
             sink.put(ping(ping.step()));

@@ -14,10 +14,12 @@ import java.util.stream.IntStream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares two installed builds with Redis, on disk and in memory, and prints the first table of {@code src/docs/performance.md}.
- * The servers of a row are measured one after another in each round, and a ratio is the median of the rounds' ratios.
+ * Compares two installed builds with Redis, on disk and in memory, and prints the first table of
+ * {@code src/docs/performance.md}. The servers of a row are measured one after another in each round, and a ratio is
+ * the median of the rounds' ratios.
  *
- * <p>Usage: {@code InstalledComparison old.jar new.jar [rounds]}, where each jar is the {@code target/flomd.jar} of a packaged build.
+ * <p>Usage: {@code InstalledComparison old.jar new.jar [rounds]}, where each jar is the {@code target/flomd.jar} of a
+ * packaged build.
  */
 public final class InstalledComparison {
     private static final double SECONDS = 0.5;
@@ -53,7 +55,12 @@ public final class InstalledComparison {
         List<LoadTarget> targets = new ArrayList<>();
         List<Callable<Double>> libraries = new ArrayList<>();
         for (InstalledRelease release : releases) {
-            LoadTarget target = LoadTarget.installed("flomd", "leases", release, "--flom.cluster.data-directory=" + (isOnDisk ? release.home().resolve("data") : ""));
+            LoadTarget target = LoadTarget.installed(
+                    "flomd",
+                    "leases",
+                    release,
+                    "--flom.cluster.data-directory="
+                            + (isOnDisk ? release.home().resolve("data") : ""));
             DoubleUnaryOperator library = LibraryLoad.of(release, target.port());
             library.applyAsDouble(WARM_UP_SECONDS);
             for (int clients : CLIENTS) {
@@ -62,11 +69,23 @@ public final class InstalledComparison {
             targets.add(target);
             libraries.add(() -> library.applyAsDouble(SECONDS));
         }
-        targets.addAll(LoadTarget.redis("Redis", "--appendonly", isOnDisk ? "yes" : "no", "--appendfsync", "always", "--dir", folder.toString()));
+        targets.addAll(LoadTarget.redis(
+                "Redis",
+                "--appendonly",
+                isOnDisk ? "yes" : "no",
+                "--appendfsync",
+                "always",
+                "--dir",
+                folder.toString()));
 
         Map<String, List<Callable<Double>>> rows = new LinkedHashMap<>();
         for (int clients : CLIENTS) {
-            rows.put(storage + ", clients: " + clients, targets.stream().<Callable<Double>>map(target -> () -> programs.measure(target, shape(clients), SECONDS).perSecond()).toList());
+            rows.put(
+                    storage + ", clients: " + clients,
+                    targets.stream()
+                            .<Callable<Double>>map(target -> () -> programs.measure(target, shape(clients), SECONDS)
+                                    .perSecond())
+                            .toList());
         }
         rows.put(storage + ", Java library, one thread", libraries);
         for (Map.Entry<String, List<Callable<Double>>> row : rows.entrySet()) {
@@ -82,15 +101,25 @@ public final class InstalledComparison {
     }
 
     private void print(String title, List<Callable<Double>> columns) throws Exception {
-        List<double[]> rates = IntStream.range(0, rounds).mapToObj(round -> new double[] {Double.NaN, Double.NaN, Double.NaN}).toList();
+        List<double[]> rates = IntStream.range(0, rounds)
+                .mapToObj(round -> new double[] {Double.NaN, Double.NaN, Double.NaN})
+                .toList();
         for (int round = 0; round < rounds; round++) {
             for (int turn = 0; turn < columns.size(); turn++) {
                 int column = (round + turn) % columns.size();
                 rates.get(round)[column] = columns.get(column).call();
             }
         }
-        System.out.println(String.format(Locale.ROOT, "| %s | %,.0f | %,.0f | %,.0f | %.2f | %.2f | %.2f |", title,
-                SideBySide.median(rates, rate -> rate[0]), SideBySide.median(rates, rate -> rate[1]), SideBySide.median(rates, rate -> rate[2]),
-                SideBySide.median(rates, rate -> rate[1] / rate[0]), SideBySide.median(rates, rate -> rate[0] / rate[2]), SideBySide.median(rates, rate -> rate[1] / rate[2])).replace("NaN", ""));
+        System.out.println(String.format(
+                        Locale.ROOT,
+                        "| %s | %,.0f | %,.0f | %,.0f | %.2f | %.2f | %.2f |",
+                        title,
+                        SideBySide.median(rates, rate -> rate[0]),
+                        SideBySide.median(rates, rate -> rate[1]),
+                        SideBySide.median(rates, rate -> rate[2]),
+                        SideBySide.median(rates, rate -> rate[1] / rate[0]),
+                        SideBySide.median(rates, rate -> rate[0] / rate[2]),
+                        SideBySide.median(rates, rate -> rate[1] / rate[2]))
+                .replace("NaN", ""));
     }
 }

@@ -15,14 +15,21 @@ public final class LibraryLoad implements DoubleUnaryOperator {
     private final ClientSettings settings;
 
     public LibraryLoad(int port) {
-        settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port)).lease(Duration.ofSeconds(30)).build();
+        settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
+                .lease(Duration.ofSeconds(30))
+                .build();
     }
 
     /** Loads this class together with the library of another build. */
     static DoubleUnaryOperator of(InstalledRelease release, int port) throws IOException, ReflectiveOperationException {
-        URL[] path = {release.jar().resolveSibling("flom.jar").toUri().toURL(), LibraryLoad.class.getProtectionDomain().getCodeSource().getLocation()};
+        URL[] path = {
+            release.jar().resolveSibling("flom.jar").toUri().toURL(),
+            LibraryLoad.class.getProtectionDomain().getCodeSource().getLocation()
+        };
         return (DoubleUnaryOperator) new URLClassLoader(path, ClassLoader.getPlatformClassLoader())
-                .loadClass(LibraryLoad.class.getName()).getConstructor(int.class).newInstance(port);
+                .loadClass(LibraryLoad.class.getName())
+                .getConstructor(int.class)
+                .newInstance(port);
     }
 
     @Override

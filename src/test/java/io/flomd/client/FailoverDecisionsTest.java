@@ -64,18 +64,19 @@ class FailoverDecisionsTest {
         assertThat(FailureKind.of(patience.failure(end))).isEqualTo(reported);
     }
 
-@Test
-void pausesDoubleUpToTheirMaximum() {
-assertThat(Failover.pauseNanos(1)).isPositive().isEqualTo(2 * Failover.pauseNanos(0));
-assertThat(Failover.pauseNanos(Integer.MAX_VALUE)).isEqualTo(Failover.MAX_PAUSE_NANOS);
-}
+    @Test
+    void pausesDoubleUpToTheirMaximum() {
+        assertThat(Failover.pauseNanos(1)).isPositive().isEqualTo(2 * Failover.pauseNanos(0));
+        assertThat(Failover.pauseNanos(Integer.MAX_VALUE)).isEqualTo(Failover.MAX_PAUSE_NANOS);
+    }
 
-@Test
-void answerTimeoutOfRequestThatDoesNotWaitCountsFromTheCall() {
-LockRequest request = REQUEST.notWaiting();
-Patience late = new Patience(Patience.Limits.of(request, settings.build()), request, settings.build(), 0, 2 * SECOND);
-assertThat(late.endNanos()).isEqualTo(5 * SECOND);
-}
+    @Test
+    void answerTimeoutOfRequestThatDoesNotWaitCountsFromTheCall() {
+        LockRequest request = REQUEST.notWaiting();
+        Patience late =
+                new Patience(Patience.Limits.of(request, settings.build()), request, settings.build(), 0, 2 * SECOND);
+        assertThat(late.endNanos()).isEqualTo(5 * SECOND);
+    }
 
     @Test
     void shortAnswerTimeoutLimitsWaitForServer() {

@@ -405,10 +405,10 @@ class FailoverTest {
 
     /** Creates a client whose first node receives the request and then disconnects without answering. */
     private FlomClient clientOfFailingNode(ScriptedServer ending) {
-return clientOfFailingNode(ending, LIMIT);
-}
+        return clientOfFailingNode(ending, LIMIT);
+    }
 
-private FlomClient clientOfFailingNode(ScriptedServer ending, Duration answerTimeout) {
+    private FlomClient clientOfFailingNode(ScriptedServer ending, Duration answerTimeout) {
         return new FlomClient(ClientSettings.builder(
                         ServerAddress.tcp("127.0.0.1:" + ending.port() + ",127.0.0.1", secondPlace.port()))
                 .answerTimeout(answerTimeout)
@@ -439,14 +439,17 @@ private FlomClient clientOfFailingNode(ScriptedServer ending, Duration answerTim
         }
     }
 
-@Test
-void tryAcquireFailsWhenItsOwnUnansweredGrantIsNeverReleased() throws Exception {
+    @Test
+    void tryAcquireFailsWhenItsOwnUnansweredGrantIsNeverReleased() throws Exception {
         try (ScriptedServer ending = new ScriptedServer(new Close());
                 FlomClient client = clientOfFailingNode(ending, Duration.ofSeconds(2));
                 FlomClient itself = client()) {
             itself.acquire(REQUEST);
-assertThatThrownBy(() -> client.tryAcquire(REQUEST.notWaiting())).isInstanceOfSatisfying(FlomException.class, e -> assertThat(e.code()).isEqualTo(ReturnCode.NETWORK_TIMEOUT));
-}}
+            assertThatThrownBy(() -> client.tryAcquire(REQUEST.notWaiting()))
+                    .isInstanceOfSatisfying(
+                            FlomException.class, e -> assertThat(e.code()).isEqualTo(ReturnCode.NETWORK_TIMEOUT));
+        }
+    }
 
     @Test
     void reportsBusyAfterFailoverWhenAnotherProcessHoldsLock() throws Exception {

@@ -2,31 +2,28 @@ package io.flomd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Random;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import io.flomd.engine.LeaseHandle;
-import io.flomd.engine.LockSession;
-import io.flomd.engine.Validity;
-import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
-import io.flomd.testing.Seeds;
 import io.flomd.testing.Wish;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Checks in simulated time which releases of a lease share a log entry with the next request. */
 class BackgroundReleaseTest {
     private static final SessionInfo INFO = new SessionInfo("test", "nowhere", null, 0);
     private static final Duration MOMENT = Duration.ofMillis(100);
 
-    private final ScriptedCluster cluster = new ScriptedCluster(new Random(1), 1, LockLimits.INITIAL.with(TableLimit.LEASES, 1));
+    private final ScriptedCluster cluster =
+            new ScriptedCluster(new Random(1), 1, LockLimits.INITIAL.with(TableLimit.LEASES, 1));
     private final ClusterNode server = cluster.nodes[0];
     private final List<LockEffect> effects = new ArrayList<>();
     private LeaseHandle lease;
@@ -44,7 +41,8 @@ class BackgroundReleaseTest {
 
     @Test
     void sharesEntryWhenNobodyWaits() {
-        assertThat(entriesWithNextRequest(() -> lease.releaseInBackground(1, false))).isEqualTo(1);
+        assertThat(entriesWithNextRequest(() -> lease.releaseInBackground(1, false)))
+                .isEqualTo(1);
     }
 
     @Test
@@ -57,7 +55,8 @@ class BackgroundReleaseTest {
         server.engine().open(INFO, effect -> {}).acquire(Wish.of("job").request());
         cluster.runFor(MOMENT);
 
-        assertThat(entriesWithNextRequest(() -> lease.releaseInBackground(1, false))).isEqualTo(2);
+        assertThat(entriesWithNextRequest(() -> lease.releaseInBackground(1, false)))
+                .isEqualTo(2);
     }
 
     @Test

@@ -69,10 +69,12 @@ final class ClientHost implements PlayedSession.Host {
     void cutOffAfterLateAnswers(long micros) {
         isCutOff = true;
         wires.forEach(wire -> wire.in.isShut = true);
-        scheduler.after(micros, () -> wires.forEach(wire -> {
-            wire.out.isShut |= isCutOff;
-            wire.in.open();
-        }));
+        scheduler.after(
+                micros,
+                () -> wires.forEach(wire -> {
+                    wire.out.isShut |= isCutOff;
+                    wire.in.open();
+                }));
     }
 
     /** Holds back one or both directions of each open connection, as a firewall that has forgotten it does. */

@@ -137,7 +137,11 @@ final class ClientSimulation implements LogWitness {
             case 5 -> fault(nodes[node]::cutOne, () -> {});
             case 8, 10 -> stop(List.of(node));
             case 9 -> stop(IntStream.range(0, nodes.length).boxed().toList());
-            case 11 -> fault(() -> victim.host.cutOffAfterLateAnswers(random.nextLong(20 * SECOND)), victim.host::heal, 50 * SECOND);
+            case 11 ->
+                fault(
+                        () -> victim.host.cutOffAfterLateAnswers(random.nextLong(20 * SECOND)),
+                        victim.host::heal,
+                        50 * SECOND);
             default -> {
                 if (nodes[node].isRunning() && !stopping.contains(node)) {
                     fault(() -> kill(node), () -> start(node));
@@ -211,10 +215,10 @@ final class ClientSimulation implements LogWitness {
     }
 
     private void fault(Runnable begin, Runnable end) {
-fault(begin, end, random.nextLong((random.nextBoolean() ? 10 : 70) * SECOND));
-}
+        fault(begin, end, random.nextLong((random.nextBoolean() ? 10 : 70) * SECOND));
+    }
 
-private void fault(Runnable begin, Runnable end, long micros) {
+    private void fault(Runnable begin, Runnable end, long micros) {
         faults++;
         begin.run();
         applications.forEach(application -> application.observe(false));

@@ -17,7 +17,7 @@ class FastRequestParserFuzzTest extends FuzzHarness {
     private static final String END = "</msg>";
     private static final List<FlomMessage> LEASE_MESSAGES = List.of(
             new FlomMessage.Unlock("a", false, 7),
-new FlomMessage.Unlock("a", false, 7, true),
+            new FlomMessage.Unlock("a", false, 7, true),
             new FlomMessage.LockRequest(
                     "peer",
                     "a",
