@@ -23,9 +23,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Loads the classes that {@code src/main/scripts/flomd-archive} stores in the class archive. It starts the service as a
- * cluster, as a persistent server and as a server in memory, takes a few locks, queries the health and metrics
- * endpoints, and exits. It always uses free loopback ports, so that it does not disturb a running service.
+ * Loads the classes that {@code src/main/scripts/flomd-archive} stores in the class archive. It starts the service
+ * first as a cluster and then as a standalone server, takes a few locks, queries the health and metrics endpoints, and
+ * exits. It always uses free loopback ports, so that it does not disturb a running service.
  */
 public final class TrainingRun {
     private static final List<String> RESOURCES =
@@ -41,19 +41,12 @@ public final class TrainingRun {
         Path data = Files.createTempDirectory("flomd-training");
         try {
             runCluster(data);
-            // The second start reads what the first has stored, as a restart does.
-            runServer(data.resolve("server").toString());
-            runServer(data.resolve("server").toString());
         } finally {
             FileSystemUtils.deleteRecursively(data);
         }
 
-        runServer("");
-    }
-
-    private static void runServer(String data) throws IOException, InterruptedException {
         try (ConfigurableApplicationContext server =
-                FlomApplication.run(settings("--flom.cluster.members=", "--flom.cluster.data-directory=" + data))) {
+                FlomApplication.run(settings("--flom.cluster.members=", "--flom.cluster.data-directory="))) {
             exercise(server);
         }
     }
@@ -117,12 +110,7 @@ public final class TrainingRun {
     private static void lock(int port) throws InterruptedException {
         ServerAddress server =
                 new ServerAddress.Tcp(InetAddress.getLoopbackAddress().getHostAddress(), port);
-        lock(ClientSettings.of(server));
-        lock(ClientSettings.builder(server).lease(Duration.ofSeconds(30)).build());
-    }
-
-    private static void lock(ClientSettings settings) throws InterruptedException {
-        try (FlomClient client = new FlomClient(settings)) {
+        try (FlomClient client = new FlomClient(ClientSettings.of(server))) {
             for (String resource : RESOURCES) {
                 try (HeldLock held = client.acquire(LockRequest.of(resource))) {
                     held.token();

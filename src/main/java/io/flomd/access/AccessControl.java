@@ -15,10 +15,6 @@ import java.util.List;
  * @param isDryRun whether {@code rules} only report what they would deny
  */
 public record AccessControl(AccessRules rules, AccessRules fallback, boolean isDryRun, Listener listener) {
-    private static final AccessAction[] LOCK_ACTIONS = {
-        AccessAction.LOCK, AccessAction.WAIT, AccessAction.CREATE, AccessAction.PRIORITY, AccessAction.REPLACE
-    };
-
     /** Allows everything except a shutdown. */
     public static final AccessControl OPEN = new AccessControl(
             AccessRules.of(List.of("deny what=shutdown")),
@@ -48,16 +44,6 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
                 && (!request.mayCreate() || allows(subject, AccessAction.CREATE, resource, mode))
                 && (options.priority() == 0 || allows(subject, AccessAction.PRIORITY, resource, mode))
                 && (options.group() == null || allows(subject, AccessAction.REPLACE, resource, mode));
-    }
-
-    /** Whether {@link #allowsLock} can refuse or report any request of this client. */
-    public boolean restrictsLocks(AccessSubject subject) {
-        for (AccessAction action : LOCK_ACTIONS) {
-            if (rules.hasRuleFor(action) || fallback.hasRuleFor(action)) {
-                return true;
-            }
-        }
-        return subject.hasRemovedToken();
     }
 
     private boolean allows(AccessSubject subject, AccessAction action, ResourceName resource, LockMode mode) {

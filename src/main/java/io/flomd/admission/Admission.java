@@ -40,11 +40,13 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
         if (verdict == null) {
             // The table does not know a split request by its number.
             boolean isSplit = !request.equals(submitted);
-            boolean isDraining = engine.isRefusedWhileDraining(terms.key, isSplit ? 0 : terms.number);
-            // The query waits while a log entry is applied, so it is made only if its result matters.
-            boolean isNew = (isDraining || access.restrictsLocks(subject))
-                    && (isSplit || !engine.query(table -> table.knowsLease(terms.key, terms.number)));
-            verdict = refusal(subject, request, submitted, isNew, isDraining);
+            boolean isNew = isSplit || !engine.query(table -> table.knowsLease(terms.key, terms.number));
+            verdict = refusal(
+                    subject,
+                    request,
+                    submitted,
+                    isNew,
+                    engine.isRefusedWhileDraining(terms.key, isSplit ? 0 : terms.number));
         }
         return verdict != null
                 ? verdict

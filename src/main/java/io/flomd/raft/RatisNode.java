@@ -62,7 +62,6 @@ final class RatisNode implements AutoCloseable {
     final Followers followers = new Followers();
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-    private volatile long lastReplied;
     private volatile RaftServer.@Nullable Division division;
     private volatile boolean mayVote;
     private volatile long electableNanos = System.nanoTime();
@@ -283,22 +282,16 @@ final class RatisNode implements AutoCloseable {
         if (!(current instanceof RaftClientAsynchronousProtocol local)) {
             return CompletableFuture.failedFuture(new IllegalStateException("this node is not a member yet"));
         }
-        long call = calls.incrementAndGet();
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(self)
                 .setServerId(server.getId())
                 .setGroupId(current.getMemberId().getGroupId())
-                .setCallId(call)
-                // The reply would otherwise stay in the retry cache, and each garbage collection would copy it.
-                .setRepliedCallIds(List.of(lastReplied))
+                .setCallId(calls.incrementAndGet())
                 .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            return local.submitClientRequestAsync(request).thenAccept(reply -> {
-                lastReplied = call;
-                complete(reply);
-            });
+            return local.submitClientRequestAsync(request).thenAccept(RatisNode::complete);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

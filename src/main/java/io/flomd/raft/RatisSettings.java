@@ -53,9 +53,6 @@ final class RatisSettings {
         if (node.isSingleServer()) {
             // Ratis steps down after its process has paused for this long, but a single server has no successor.
             RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(settings, NEVER);
-            // Nor does it have to listen for another leader before it elects itself.
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, millis(1));
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, millis(2));
         }
         safety(settings);
         memory(settings, node.snapshotBytes(), cacheBytes(Runtime.getRuntime().maxMemory()));

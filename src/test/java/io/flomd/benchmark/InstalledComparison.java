@@ -22,7 +22,7 @@ import org.springframework.util.FileSystemUtils;
  * packaged build.
  */
 public final class InstalledComparison {
-    private static final double SECONDS = 0.5;
+    private static final double SECONDS = 0.7;
     private static final double WARM_UP_SECONDS = 6;
     private static final List<Integer> CLIENTS = List.of(1, 16, 64);
 

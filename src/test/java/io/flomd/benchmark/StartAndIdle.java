@@ -1,5 +1,9 @@
 package io.flomd.benchmark;
 
+import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomClient;
+import io.flomd.client.LockRequest;
+import io.flomd.client.ServerAddress;
 import io.flomd.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,12 +42,13 @@ public final class StartAndIdle {
         IDLE_MEMORY("idle node of three, memory (PSS)", "%.0f MB"),
         IDLE_WRITES("idle node of three, disk writes", "%.1f kB/s"),
         FIRST_LOCK("three new nodes, until the first lock", "%.1f s"),
-        START_JAR("standalone, until it listens: `java -jar`", "%.1f s"),
-        START_ARCHIVE("standalone, until it listens: with the class archive", "%.1f s"),
+        START_PERSISTENT("persistent server, until the first lock", "%.1f s"),
+        START_JAR("in memory, until it listens: `java -jar`", "%.1f s"),
+        START_ARCHIVE("in memory, until it listens: with the class archive", "%.1f s"),
         START_BY_FLOM("`flom` that starts its own server, until it has the lock", "%.1f s"),
         WARM_UP("after the start, until 64 clients get full speed", "%.1f s"),
-        THROUGHPUT("standalone, 64 clients", "%,.0f locks/s"),
-        LATENCY("standalone, 64 clients, p99", "%.1f ms"),
+        THROUGHPUT("in memory, 64 clients", "%,.0f locks/s"),
+        LATENCY("in memory, 64 clients, p99", "%.1f ms"),
         CLUSTER_THROUGHPUT("three nodes, 64 clients", "%,.0f locks/s"),
         CLUSTER_LATENCY("three nodes, 64 clients, p99", "%.1f ms"),
         FAILOVER("leader killed, until another node grants a lock", "%.2f s");
@@ -90,12 +95,25 @@ public final class StartAndIdle {
         int rounds = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 3;
         for (int round = 0; round < rounds; round++) {
             for (int build : List.of(round % 2, 1 - round % 2)) {
+                run.measurePersistent(run.releases.get(build), run.columns.get(build));
                 run.measureStandalone(run.releases.get(build), run.columns.get(build));
                 run.measureBusyCluster(run.releases.get(build), run.columns.get(build));
             }
         }
         run.measureIdleClusters();
         run.print();
+    }
+
+    private void measurePersistent(InstalledRelease release, Column column) throws Exception {
+        long start = System.nanoTime();
+        int port = FreePorts.one();
+        Process server = release.startInstalled(port, 0, "--flom.cluster.data-directory=" + dataDirectory());
+        secondsUntilListening(server, port, start);
+        try (FlomClient client = new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", port)))) {
+            client.acquire(LockRequest.of("first")).close();
+            column.add(Row.START_PERSISTENT, secondsSince(start));
+        }
+        server.destroyForcibly().waitFor();
     }
 
     private void measureStandalone(InstalledRelease release, Column column) throws IOException, InterruptedException {
