@@ -62,7 +62,7 @@ public final class InstalledComparison {
                     "--flom.cluster.data-directory="
                             + (isOnDisk ? release.home().resolve("data") : ""));
             DoubleUnaryOperator library = LibraryLoad.of(release, target.port());
-            library.applyAsDouble(WARM_UP_SECONDS);
+            double unusedRate = library.applyAsDouble(WARM_UP_SECONDS);
             for (int clients : CLIENTS) {
                 programs.measure(target, shape(clients), WARM_UP_SECONDS);
             }

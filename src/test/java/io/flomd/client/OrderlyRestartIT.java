@@ -21,6 +21,7 @@ import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
 import io.flomd.wire.PromiseAttributes;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -237,6 +238,8 @@ class OrderlyRestartIT {
         List<String> command = new ArrayList<>(List.of(Jvm.program()));
         command.addAll(PackagedService.arguments());
         command.addAll(arguments("data"));
+        // The default limit has no room for the client that waits for the start.
+        command.add("--flom.server.max-connections=10001");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("log").toFile())
@@ -247,7 +250,7 @@ class OrderlyRestartIT {
                     .acquire(LockRequest.of("ready").waitingAtMost(LIMIT))
                     .release();
             for (int i = 0; i < 10_000; i++) {
-                sockets.add(new Socket("127.0.0.1", port));
+                sockets.add(new Socket(InetAddress.getLoopbackAddress(), port));
                 sockets.get(i).setSoTimeout((int) LIMIT.toMillis());
                 FlomMessage request = new FlomMessage.LockRequest(null, "r" + i, 5, false, 1, true, 0, true)
                         .promising(PromiseAttributes.ACCEPTS);

@@ -186,8 +186,11 @@ class ServerWaitIT {
 
     private static boolean lock(Lock lock) {
         lock.lock();
-        lock.unlock();
-        return true;
+        try {
+            return true;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static Lock registryLock(FlomClient client) {
