@@ -203,6 +203,7 @@ final class ClientSimulation implements LogWitness {
             fault(time::freeze, time::thaw);
         } else {
             fault(time::sleep, () -> {
+                time.wake();
                 victim.session.wake();
                 time.thaw();
             });

@@ -115,7 +115,8 @@ final class NodeTime {
         }
     }
 
-    private void wake() {
+    /** Lets the monotonic clock run again, while the process stays frozen. */
+    void wake() {
         if (asleepMicros >= 0) {
             wokenMicros = scheduler.nowMicros();
             sleptMicros += wokenMicros - asleepMicros;
