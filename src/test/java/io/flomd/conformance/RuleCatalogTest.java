@@ -17,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /**
  * Checks that the documentation and the tests agree: each rule has one test, and each deliberate difference from FLoM
@@ -98,7 +99,8 @@ class RuleCatalogTest {
                     .getDeclaredMethods()) {
                 Rule rule = method.getAnnotation(Rule.class);
                 if (rule != null) {
-                    assertThat(method.isAnnotationPresent(Test.class))
+                    assertThat(method.isAnnotationPresent(Test.class)
+                                    || method.isAnnotationPresent(ParameterizedTest.class))
                             .as(method.toString())
                             .isTrue();
                     ids.add(rule.value());

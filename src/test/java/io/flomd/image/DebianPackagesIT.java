@@ -177,7 +177,9 @@ class DebianPackagesIT {
 
         followUpgradeStep("--allow-downgrades");
         assertThat(run("until journalctl -u flomd | grep -q status=70; do sleep 1; done; journalctl -u flomd"))
-                .contains("flomd " + run("dpkg-deb --field /srv/new/flomd.deb Version") + " or a later release");
+                .contains(
+                        "start this node with flomd " + run("dpkg-deb --field /srv/new/flomd.deb Version"),
+                        "or a later release");
         run(INSTALL + "-o Dpkg::Options::=--force-confold /srv/new/flomd.deb /srv/new/flom.deb");
         requireLocksHeldBy("new");
     }
