@@ -23,19 +23,32 @@ class ClientSimulationTest {
     private static final String SOURCES = "src/main/java/io/flomd/";
 
     enum Fault {
-        LEASE_COUNTED_FROM_THE_ANSWER("client/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
-        LEASE_ENDED_WHILE_HOLDERS_STOP("client/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
-        ONE_LONG_ATTEMPT("client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
-        LATE_ANSWERS_IGNORED("client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
-        NO_WAIT_FOR_A_SERVER("client/Patience", "of", "mayWait", "false", "has given up"),
+        LEASE_COUNTED_FROM_THE_ANSWER(
+                134, "client/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
+        LEASE_ENDED_WHILE_HOLDERS_STOP(
+                96, "client/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
+        ONE_LONG_ATTEMPT(2, "client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
+        LATE_ANSWERS_IGNORED(86, "client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
+        NO_WAIT_FOR_A_SERVER(0, "client/Patience", "of", "mayWait", "false", "has given up"),
         PROMISE_CONFIRMED_BUT_STILL_TRUSTED(
-                "client/LeaseValidity", "untilNanos", "max", "(heard > 0 ? 90_000_000_000L : $)", "that has ended"),
-        PROMISE_TO_LEASE_NOT_HONOURED("table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
+                225,
+                "client/LeaseValidity",
+                "untilNanos",
+                "max",
+                "(heard > 0 ? 90_000_000_000L : $)",
+                "that has ended"),
+        PROMISE_TO_LEASE_NOT_HONOURED(199, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
         RESUMPTION_TAKEN_AS_CONFIRMATION(
-                "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "relies on a promise"),
+                2, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "relies on a promise"),
         LAST_NODE_PROMISES_NOTHING(
-                "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
-        REQUESTS_NOT_SENT_AGAIN("client/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
+                112, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
+        REQUESTS_NOT_SENT_AGAIN(15, "client/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
+
+        /**
+         * The seed at which the search begins. A change to the simulation makes the search longer, but does not fail
+         * it.
+         */
+        private final long firstSeed;
 
         private final String type;
         private final String declaration;
@@ -43,7 +56,8 @@ class ClientSimulationTest {
         private final String replacement;
         private final String violation;
 
-        Fault(String type, String declaration, String used, String replacement, String violation) {
+        Fault(long firstSeed, String type, String declaration, String used, String replacement, String violation) {
+            this.firstSeed = firstSeed;
             this.type = type;
             this.declaration = declaration;
             this.used = used;
@@ -93,7 +107,7 @@ class ClientSimulationTest {
                 .loadClass(Run.class.getName())
                 .getConstructor()
                 .newInstance();
-        OptionalLong seed = LongStream.range(0, 2_000)
+        OptionalLong seed = LongStream.range(fault.firstSeed, 2_000)
                 .filter(one -> run.apply(one).contains(fault.violation))
                 .findFirst();
         assertThat(seed).as("a seed that finds %s", fault).isPresent();

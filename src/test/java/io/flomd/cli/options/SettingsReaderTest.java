@@ -141,7 +141,8 @@ class SettingsReaderTest {
                         FlomConfKey.HEARTBEAT,
                         FlomConfKey.LEASE,
                         FlomConfKey.TLS_CHECK_HOST_NAME,
-                        FlomConfKey.TOKEN_FILE)
+                        FlomConfKey.TOKEN_FILE,
+                        FlomConfKey.SERVICE_NAME)
                 .count();
         assertThat(DEFAULTS.lines().count()).isEqualTo(FlomConfKey.values().length - ours);
     }
