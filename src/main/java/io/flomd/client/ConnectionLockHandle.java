@@ -107,7 +107,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             throw e;
         }
         // The server handles messages in order, so its answer to a later one confirms the release.
-        isCommitted = !rollback && request.isTransactional() && connection.confirmAll(settings.answerTimeout());
+        isCommitted = request.commitsOnRelease(rollback) && connection.confirmAll(settings.answerTimeout());
         // Reuse a dedicated connection only if no lock was lost. After a loss, the server may treat this release as an
         // error and close the connection.
         if (isDedicated && (partLost == null || !partLost.isDone())) {

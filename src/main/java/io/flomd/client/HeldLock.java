@@ -406,7 +406,7 @@ public final class HeldLock implements AutoCloseable {
         LockLoss known = loss();
         if (known == null) {
             sendRelease(rollback);
-            boolean commits = !rollback && request.isTransactional();
+            boolean commits = request.commitsOnRelease(rollback);
             if (!handle.awaitRecorded(commits)) {
                 throw new FlomException(
                         ReturnCode.CONNECTION_CLOSED,

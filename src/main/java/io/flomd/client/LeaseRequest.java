@@ -288,7 +288,7 @@ final class LeaseRequest {
 
     private FlomMessage onWire(Message message) {
         if (message.verb() == Verb.RELEASE) {
-            boolean isAwaited = !machine.isRecorded(!rollback && request.isTransactional());
+            boolean isAwaited = !machine.isRecorded(request.commitsOnRelease(rollback));
             return new FlomMessage.Unlock(request.resource().bytesAsText(), rollback, number, !isAwaited);
         }
         boolean acquires = message.verb() == Verb.ACQUIRE;

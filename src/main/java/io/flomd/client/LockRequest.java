@@ -402,6 +402,11 @@ public final class LockRequest {
         return new LockRequest(lock, terms, joined, all);
     }
 
+    /** Whether a release commits a value, which the client then awaits. */
+    boolean commitsOnRelease(boolean rollback) {
+        return !rollback && isTransactional();
+    }
+
     /** Whether one of the locks is on a transactional sequence. */
     boolean isTransactional() {
         boolean isAny = lock.resource().isTransactional();
