@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs many clients and commands against three real nodes that are restarted, killed and frozen. Every request must be
- * granted or time out, holders at a failed node must be notified, and no lock may be left over. {@code -Dkills} sets
- * the number of kills.
+ * granted or time out, holders must keep their locks at a stopped node and be notified at a failed one, and no lock may
+ * be left over. {@code -Dkills} sets the number of kills.
  */
 @Tag("system")
 @Tag("release")
@@ -93,8 +93,7 @@ class RestartedNodesIT {
     @Test
     void everyRequestIsGrantedOrTimesOutWhileNodesFail() throws InterruptedException {
         for (int node = 0; node < LoopbackNodes.COUNT; node++) {
-            int stopped = node;
-            disturb("stopped", node, () -> assertThat(nodes.stop(stopped)).isZero());
+            stopUnderItsHolders(node);
             nodes.start(node);
             nodes.awaitReady(node);
         }
@@ -122,6 +121,20 @@ class RestartedNodesIT {
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThat(nodes.get(asked, "/locks")).contains("\"resources\":[]"));
         }
+    }
+
+    /** Stops a node, and waits until its holders have moved to other nodes with their locks. */
+    private void stopUnderItsHolders(int node) {
+        String port = ":" + nodes.port(node);
+        List<HeldLock> kept = users.kept().stream()
+                .filter(lock -> lock.server().endsWith(port))
+                .toList();
+        assertThat(nodes.stop(node)).isZero();
+        await().atMost(TOLD_LIMIT)
+                .untilAsserted(
+                        () -> assertThat(kept).noneMatch(lock -> lock.server().endsWith(port)));
+        awaitGrants();
+        assertThat(kept).isNotEmpty().allMatch(HeldLock::isHeld);
     }
 
     /** Disturbs a node, and waits until its holders are notified and all clients get locks again. */

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A program that holds a lock in a cluster and requests it again whenever it is lost. It prints lines such as
- * {@code held 1 after 12 ms} and {@code lost 1: REASON}.
+ * {@code held 1 after 12 ms}, {@code kept 1 at SERVER} and {@code lost 1: REASON}.
  *
  * <p>Arguments: the comma-separated node addresses, the resource, and optionally the time to live of a lease.
  */
@@ -28,11 +28,19 @@ final class MovingClient {
             for (int i = 1; true; i++) {
                 long asked = System.nanoTime();
                 HeldLock lock = client.acquire(LockRequest.of(arguments[1]).waitingForever());
+                String server = lock.server();
                 BlockingQueue<String> losses = new ArrayBlockingQueue<>(1);
                 lock.onLost(loss -> losses.add(loss.detail()));
                 System.out.println(
                         "held " + i + " after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked) + " ms");
-                System.out.println("lost " + i + ": " + losses.take());
+                String loss;
+                while ((loss = losses.poll(100, TimeUnit.MILLISECONDS)) == null) {
+                    if (!lock.server().equals(server) && lock.isHeld()) {
+                        server = lock.server();
+                        System.out.println("kept " + i + " at " + server);
+                    }
+                }
+                System.out.println("lost " + i + ": " + loss);
             }
         }
     }

@@ -57,6 +57,7 @@ class RollingUpgradeIT {
 
     private static final String HELD = "--flom.cluster.max-level=" + LockTable.NEWEST_LEVEL;
     private static final String SEQUENCE = "_s_orders[1]";
+    private static final int LEVEL_OF_PROMISES = 6;
     private static final String RELEASE_OF_LEVEL_2 = "3db6ca8";
     private static final String RELEASE_OF_LEVEL_3 = "a51e15c";
     private static final String RELEASE_OF_LEVEL_4 = "14b7b1b";
@@ -340,18 +341,20 @@ class RollingUpgradeIT {
 
     /**
      * Stops a node, and checks that a library client and the {@code flom} command fail over to another node. Returns
-     * the line that the client prints when it has its lock again.
+     * the line that the client prints at its new node. It keeps its lock only if the table level has promises.
      */
     private String stopUnderAClientThatMoves(String name) {
         try (RunningProcess moving = Jvm.start(elsewhere, MovingClient.class, nodes.addresses(name), "moving")) {
             moving.await("a lock", LIMIT, line -> line.startsWith("held 1"));
             assertThat(nodes.stop(name)).as(() -> nodes.log(name)).isZero();
-            String again = moving.await("its lock again", LIMIT, line -> line.startsWith("held 2"))
+            String expected = level >= LEVEL_OF_PROMISES ? "kept 1" : "held 2";
+            String again = moving.await(expected, LIMIT, line -> line.startsWith(expected))
                     .text();
             String[] command = {"-a", nodes.addresses(name), "-r", "command", "--", "echo", "done by", "another"};
             RunningProcess done = Jvm.start(elsewhere, FlomCommand.class, command);
             assertThat(done.awaitEnd(LIMIT)).as(done::text).isZero();
             assertThat(done.text()).contains("done by another");
+            assertThat(moving.text().lines()).last().isEqualTo(again);
             return again;
         }
     }
