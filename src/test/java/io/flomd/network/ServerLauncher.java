@@ -27,7 +27,9 @@ import org.awaitility.core.ConditionTimeoutException;
  * which settings. {@link #close} kills the servers, and so does a shutdown hook if the run is aborted. Thread-safe.
  */
 public final class ServerLauncher implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofMinutes(10);
+    static final Duration LIMIT = Duration.ofMinutes(5);
+
+    private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
     /** The setting with which the nodes of a cluster authenticate each other over TLS. */
     public static final String SECRET = "--flom.cluster.secret=correct horse battery";
@@ -181,7 +183,7 @@ public final class ServerLauncher implements AutoCloseable {
     /** Stops a server with SIGTERM, and returns its exit status. */
     int stop(String name) {
         signal(name, "TERM");
-        return process(name).awaitEnd(LIMIT);
+        return process(name).awaitEnd(STOP_LIMIT);
     }
 
     /** Kills a server with SIGKILL, and waits until it is gone. */
