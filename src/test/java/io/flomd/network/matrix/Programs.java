@@ -35,9 +35,10 @@ final class Programs {
                 .as("recipes.md has a crontab line with a keep time")
                 .isTrue();
         crontabOptions = line.group(1);
+        Path workers = folder.resolve("workers.jar");
         try (Stream<Path> libraries = Files.list(PackagedService.jar().resolveSibling("lib"))) {
             classPath = Stream.concat(
-                            Stream.of(folder, built("flomd-client.jar"), built("flomd-spring-boot-starter.jar")),
+                            Stream.of(workers, built("flomd-client.jar"), built("flomd-spring-boot-starter.jar")),
                             libraries.filter(jar -> SPRING_LIBRARY
                                     .matcher(jar.getFileName().toString())
                                     .matches()))
@@ -54,7 +55,32 @@ final class Programs {
                 folder.toString(),
                 source("Worker.java"),
                 source("SpringWorker.java"));
+        compile(
+                Path.of(Jvm.program()).resolveSibling("jar").toString(),
+                "cf",
+                workers.toString(),
+                "-C",
+                folder.toString(),
+                ".");
+        archiveClasses();
         compile("gcc", "-shared", "-fPIC", "-o", hangingDisk().toString(), "src/test/c/hanging-disk.c");
+    }
+
+    /** Records the classes of an application that finds no server, which shortens the starts in every cell. */
+    private void archiveClasses() {
+        List<String> command = jvm("-XX:ArchiveClassesAtExit=");
+        String missing = folder.resolve("missing").toString();
+        command.addAll(List.of("-Dflom.client.reconnect-timeout=0", "SpringWorker", missing, "/job", missing));
+        try (RunningProcess training = RunningProcess.start("training", command)) {
+            training.awaitEnd(Job.START_LIMIT);
+        }
+    }
+
+    private List<String> jvm(String archiveOption) {
+        List<String> command = new ArrayList<>(List.of(Jvm.program(), "-Xmx64m"));
+        command.addAll(Jvm.SHORT_LIVED);
+        command.addAll(List.of(archiveOption + folder.resolve("workers.jsa"), "-cp", classPath));
+        return command;
     }
 
     private static void compile(String... command) {
@@ -108,9 +134,8 @@ final class Programs {
     }
 
     private List<String> java(List<String> servers, String main, String lock) {
-        List<String> command = new ArrayList<>(List.of(Jvm.program(), "-Xmx64m"));
-        command.addAll(Jvm.SHORT_LIVED);
-        command.addAll(List.of("-cp", classPath, main, String.join(",", servers), lock));
+        List<String> command = jvm("-XX:SharedArchiveFile=");
+        command.addAll(List.of(main, String.join(",", servers), lock));
         return command;
     }
 
