@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.client.transport.Times;
+import io.flomd.wire.TableIdentity;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,8 @@ public record ClientSettings(
         @Nullable String task,
         Duration tryTimeout,
         boolean crashDetection,
-        @Nullable ClientToken clientToken) {
+        @Nullable ClientToken clientToken,
+        @Nullable String serviceName) {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
     /** This outlasts the default grace time of a restarting server. */
@@ -68,7 +70,15 @@ public record ClientSettings(
         if (clientToken != null && tls != null) {
             throw new IllegalArgumentException("a client has either a certificate or a token, not both");
         }
-        if (clientToken != null && server instanceof ServerAddress.Multicast group && group.serviceName() == null) {
+        if (serviceName != null && !TableIdentity.isServiceName(serviceName)) {
+            throw new IllegalArgumentException(
+                    "service name '" + serviceName + "' is not " + TableIdentity.SERVICE_NAMES);
+        }
+        if (serviceName != null && !(server instanceof ServerAddress.Multicast)) {
+            throw new IllegalArgumentException("service name '" + serviceName + "' has no effect with the server '"
+                    + server + "'; use a multicast group, or omit the name");
+        }
+        if (clientToken != null && server instanceof ServerAddress.Multicast && serviceName == null) {
             throw new IllegalArgumentException(
                     "a token is never sent to a discovered host unless its certificate has the service name; specify a service name or the server's name");
         }
@@ -87,6 +97,56 @@ public record ClientSettings(
         if (maxLocksPerConnection < 1) {
             throw new IllegalArgumentException("maxLocksPerConnection " + maxLocksPerConnection + " is less than 1");
         }
+    }
+
+    /** Creates settings without a {@linkplain Builder#serviceName service name}. Prefer {@link #builder}. */
+    public ClientSettings(
+            ServerAddress server,
+            @Nullable String networkInterface,
+            DiscoverySettings discovery,
+            Keepalive keepalive,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration closeTimeout,
+            int maxIdleConnections,
+            int maxLocksPerConnection,
+            @Nullable String peerId,
+            boolean tokenWanted,
+            @Nullable ClientTls tls,
+            @Nullable Supplier<@Nullable String> traceparent,
+            Duration nodeTimeout,
+            Duration reconnectTimeout,
+            Duration heartbeat,
+            @Nullable Duration lease,
+            @Nullable String process,
+            @Nullable String task,
+            Duration tryTimeout,
+            boolean crashDetection,
+            @Nullable ClientToken clientToken) {
+        this(
+                server,
+                networkInterface,
+                discovery,
+                keepalive,
+                connectTimeout,
+                answerTimeout,
+                closeTimeout,
+                maxIdleConnections,
+                maxLocksPerConnection,
+                peerId,
+                tokenWanted,
+                tls,
+                traceparent,
+                nodeTimeout,
+                reconnectTimeout,
+                heartbeat,
+                lease,
+                process,
+                task,
+                tryTimeout,
+                crashDetection,
+                clientToken,
+                null);
     }
 
     /** Creates settings without {@linkplain Builder#crashDetection crash detection}. Prefer {@link #builder}. */
@@ -284,6 +344,7 @@ public record ClientSettings(
         private final ServerAddress server;
         private @Nullable String networkInterface;
         private DiscoverySettings discovery = DiscoverySettings.DEFAULT;
+        private @Nullable String serviceName;
         private Keepalive keepalive = Keepalive.DEFAULT;
         private Duration connectTimeout = Duration.ofSeconds(10);
         private Duration answerTimeout = ANSWER_TIMEOUT;
@@ -320,6 +381,16 @@ public record ClientSettings(
         /** Sets how a server is discovered by multicast. The default is {@link DiscoverySettings#DEFAULT}. */
         public Builder discovery(DiscoverySettings settings) {
             discovery = settings;
+            return this;
+        }
+
+        /**
+         * Sets the {@code flom.discovery.service-name} of the server to discover. The client then ignores all other
+         * answers, and verifies the server's certificate against this name. By default, or with null, it accepts any
+         * server.
+         */
+        public Builder serviceName(@Nullable String name) {
+            serviceName = name;
             return this;
         }
 
@@ -546,7 +617,8 @@ public record ClientSettings(
                     task,
                     tryTimeout,
                     crashDetection,
-                    clientToken);
+                    clientToken,
+                    serviceName);
         }
     }
 }

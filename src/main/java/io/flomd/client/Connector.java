@@ -214,10 +214,12 @@ final class Connector {
                 found = null;
             }
         }
-        Discovery discovery = new Discovery(target, scope, settings.discovery(), observer);
+        Discovery discovery = new Discovery(target, settings.serviceName(), scope, settings.discovery(), observer);
         List<Discovery.Answer> answers = discovery.findAll(connectAttempt);
         if (answers.isEmpty()) {
-            throw new ServerUnavailableException("no server answered discovery queries at " + target, null);
+            throw new ServerUnavailableException(
+                    "no server answered discovery queries at " + Discovery.describe(target, settings.serviceName()),
+                    null);
         }
         try {
             return openAnswered(answers, connectAttempt);

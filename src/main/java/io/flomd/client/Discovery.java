@@ -31,21 +31,34 @@ public final class Discovery {
     static final int MAX_ANSWERS = 256;
 
     private final ServerAddress.Multicast target;
+    private final @Nullable String serviceName;
     private final @Nullable NetworkInterface networkInterface;
     private final DiscoverySettings settings;
     private final ClientObserver observer;
 
-    /**
-     * Creates a search.
-     *
-     * @param networkInterface the interface on which queries are sent, or null for all suitable ones
-     */
+    /** Creates a search that accepts any service. */
     public Discovery(
             ServerAddress.Multicast target,
             @Nullable NetworkInterface networkInterface,
             DiscoverySettings settings,
             ClientObserver observer) {
+        this(target, null, networkInterface, settings, observer);
+    }
+
+    /**
+     * Creates a search.
+     *
+     * @param serviceName the name that an answer must have, or null to accept all answers
+     * @param networkInterface the interface on which queries are sent, or null for all suitable ones
+     */
+    public Discovery(
+            ServerAddress.Multicast target,
+            @Nullable String serviceName,
+            @Nullable NetworkInterface networkInterface,
+            DiscoverySettings settings,
+            ClientObserver observer) {
         this.target = target;
+        this.serviceName = serviceName;
         this.networkInterface = networkInterface;
         this.settings = settings;
         this.observer = observer;
@@ -125,9 +138,9 @@ public final class Discovery {
             socket.send(MessageWriter.encode(new FlomMessage.DiscoverRequest(own)));
             long deadlineNanos = System.nanoTime() + Times.nanos(settings.timeout());
             List<Answer> all = new ArrayList<>();
-            for (Answer next = socket.receive(target, deadlineNanos);
+            for (Answer next = socket.receive(serviceName, deadlineNanos);
                     next != null && all.size() < MAX_ANSWERS;
-                    next = socket.receive(target, deadlineNanos)) {
+                    next = socket.receive(serviceName, deadlineNanos)) {
                 all.add(next);
             }
             return all;
@@ -136,13 +149,20 @@ public final class Discovery {
         }
     }
 
+    /** Names the group and the service of a search, for messages. */
+    public static String describe(ServerAddress.Multicast target, @Nullable String serviceName) {
+        return target + (serviceName == null ? "" : " for the service " + serviceName);
+    }
+
     private InetSocketAddress group() {
         return HostResolver.resolve(target.host(), target.port(), networkInterface)[0];
     }
 
     private FlomException failure(IOException cause) {
         return new FlomException(
-                ReturnCode.SOCKET_ERROR, "discovery failed at " + target + ": " + cause.getMessage(), cause);
+                ReturnCode.SOCKET_ERROR,
+                "discovery failed at " + describe(target, serviceName) + ": " + cause.getMessage(),
+                cause);
     }
 
     /** Receives the answers to one query, and returns those of the servers that may be tried. */
@@ -150,9 +170,9 @@ public final class Discovery {
         List<Answer> all = new ArrayList<>();
         Map<String, Answer> usable = new LinkedHashMap<>();
         long deadlineNanos = System.nanoTime() + Times.nanos(settings.timeout());
-        for (Answer next = socket.receive(target, deadlineNanos);
+        for (Answer next = socket.receive(serviceName, deadlineNanos);
                 next != null && all.size() < MAX_ANSWERS;
-                next = socket.receive(target, deadlineNanos)) {
+                next = socket.receive(serviceName, deadlineNanos)) {
             observer.onDiscovered(next.server(), next.is(TableIdentity.Kind.TEMPORARY));
             for (Answer earlier : all) {
                 requireSameTable(earlier, next);
@@ -170,8 +190,8 @@ public final class Discovery {
         if (!TableIdentity.differ(one.table(), other.table())) {
             return;
         }
-        String problem = "two servers with different lock tables answer at " + target + ": " + one.server() + " and "
-                + other.server();
+        String problem = "two servers with different lock tables answer at " + describe(target, serviceName) + ": "
+                + one.server() + " and " + other.server();
         if (one.is(TableIdentity.Kind.TEMPORARY) || other.is(TableIdentity.Kind.TEMPORARY)) {
             throw new ServerUnavailableException(problem + "; a temporary one exits when its jobs have finished", null);
         }

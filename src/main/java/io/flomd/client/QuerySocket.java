@@ -5,6 +5,7 @@ import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;
 import io.flomd.wire.ReturnCode;
+import io.flomd.wire.TableIdentity;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -129,11 +130,16 @@ final class QuerySocket implements Closeable {
         return false;
     }
 
+    private static boolean isOfService(@Nullable TableIdentity table, @Nullable String serviceName) {
+        return serviceName == null || (table != null && serviceName.equalsIgnoreCase(table.service()));
+    }
+
     /**
-     * Returns the next valid answer that the target accepts, or null if none arrives by the deadline. An answer that is
-     * already waiting is returned even after the deadline, so that a client on a busy host misses none.
+     * Returns the next valid answer of the named service (of any service, without a name), or null if none arrives by
+     * the deadline. An answer that is already waiting is returned even after the deadline, so that a client on a busy
+     * host misses none.
      */
-    Discovery.@Nullable Answer receive(ServerAddress.Multicast target, long deadlineNanos) {
+    Discovery.@Nullable Answer receive(@Nullable String serviceName, long deadlineNanos) {
         try {
             do {
                 socket.setSoTimeout((int) Math.max(
@@ -145,7 +151,7 @@ final class QuerySocket implements Closeable {
                 socket.receive(received);
                 long arrivedNanos = System.nanoTime();
                 FlomMessage.DiscoverAnswer message = parse(received);
-                if (message != null && target.accepts(message.table())) {
+                if (message != null && isOfService(message.table(), serviceName)) {
                     return new Discovery.Answer(
                             locate(message, received.getAddress()),
                             message.table(),

@@ -1,12 +1,10 @@
 package io.flomd.client;
 
 import io.flomd.client.transport.TcpTransport;
-import io.flomd.wire.TableIdentity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where a client finds its server: at a TCP address, in a cluster, at a Unix domain socket, or by multicast discovery.
@@ -105,34 +103,11 @@ public sealed interface ServerAddress {
      * A server that is discovered with a UDP query. The first valid answer provides its TCP address.
      *
      * @param host a multicast group, or the address of a single host
-     * @param serviceName the server's {@code flom.discovery.service-name}, or null to accept any server. With a name,
-     *     the client ignores all other answers, and verifies the server's certificate against this name
      */
-    record Multicast(String host, int port, @Nullable String serviceName) implements ServerAddress {
-        /**
-         * Validates the service name.
-         *
-         * @throws IllegalArgumentException if it does not have the form of a host name
-         */
-        public Multicast {
-            if (serviceName != null && !TableIdentity.isServiceName(serviceName)) {
-                throw new IllegalArgumentException(
-                        "service name '" + serviceName + "' is not " + TableIdentity.SERVICE_NAMES);
-            }
-        }
-
-        /** Creates the address of whichever server answers. */
-        public Multicast(String host, int port) {
-            this(host, port, null);
-        }
-
-        boolean accepts(@Nullable TableIdentity table) {
-            return serviceName == null || (table != null && serviceName.equalsIgnoreCase(table.service()));
-        }
-
+    record Multicast(String host, int port) implements ServerAddress {
         @Override
         public String toString() {
-            return "group " + host + ":" + port + (serviceName == null ? "" : " for the service " + serviceName);
+            return "group " + host + ":" + port;
         }
     }
 }

@@ -81,9 +81,7 @@ final class TlsHandshake {
 
     /** Returns the name that the certificate must match. Anyone can put a host name into a discovery answer. */
     private String expectedName(String host) {
-        return settings.server() instanceof ServerAddress.Multicast group && group.serviceName() != null
-                ? group.serviceName()
-                : host;
+        return Objects.requireNonNullElse(settings.serviceName(), host);
     }
 
     private SSLSocket socket(TcpTransport tcp, String host, Material identity, ServerTrust trust) throws IOException {

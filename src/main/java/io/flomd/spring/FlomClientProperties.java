@@ -227,8 +227,7 @@ public record FlomClientProperties(
             return hosts(server);
         }
         if (hosts(server.substring(MULTICAST.length())) instanceof ServerAddress.Tcp one) {
-            return new ServerAddress.Multicast(
-                    one.host(), one.port(), serviceName.isBlank() ? null : serviceName.strip());
+            return new ServerAddress.Multicast(one.host(), one.port());
         }
         throw new IllegalArgumentException(PREFIX + ".server '" + server + "' must name only one multicast group");
     }

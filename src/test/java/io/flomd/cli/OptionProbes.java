@@ -219,7 +219,8 @@ final class OptionProbes {
         setting(
                 Options.SERVICE_NAME,
                 "=production -A127.0.0.1 -P" + at.discoveryPort(),
-                server(new ServerAddress.Multicast("127.0.0.1", at.discoveryPort(), "production")));
+                server(new ServerAddress.Multicast("127.0.0.1", at.discoveryPort()))
+                        .and(seen -> "production".equals(seen.client().serviceName())));
         setting(DAEMON_LIFESPAN, "=7s", starts("lifespan=7000"));
         setting(
                 RECONNECT_TIMEOUT,

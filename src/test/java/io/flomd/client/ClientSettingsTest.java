@@ -42,4 +42,23 @@ class ClientSettingsTest {
                         true))
                 .isEqualTo(defaults);
     }
+
+    @Test
+    void rejectsServiceNameThatIsInvalidOrHasNoEffect() {
+        ServerAddress group = new ServerAddress.Multicast("239.255.0.1", 28_015);
+        ServerAddress host = new ServerAddress.Tcp("localhost", 28_015);
+
+        assertThatThrownBy(ClientSettings.builder(group).serviceName("two words")::build)
+                .hasMessageContainingAll("'two words'", "in the form of a host name");
+        assertThatThrownBy(ClientSettings.builder(host).serviceName("production")::build)
+                .hasMessageContaining("'production' has no effect with the server 'localhost:28015'");
+    }
+
+    /** A further component would break the record patterns of a {@code switch} over this sealed type. */
+    @Test
+    void serverAddressesKeepTheirRecordComponents() {
+        assertThat(ServerAddress.class.getPermittedSubclasses())
+                .extracting(type -> type.getSimpleName() + "/" + type.getRecordComponents().length)
+                .containsExactlyInAnyOrder("Unix/1", "Tcp/2", "Cluster/1", "Multicast/2");
+    }
 }

@@ -167,6 +167,10 @@ class AutoConfigurationTest {
                 .run(context -> assertThat(
                                 context.getBean(FlomClient.class).settings().server())
                         .isEqualTo(new ServerAddress.Multicast("239.255.0.1", 28015)));
+        runner.withPropertyValues("flom.client.server=multicast:239.255.0.1", "flom.client.service-name=production")
+                .run(context -> assertThat(
+                                context.getBean(FlomClient.class).settings().serviceName())
+                        .isEqualTo("production"));
         runner.withPropertyValues("flom.client.server=/run/flomd.sock")
                 .run(context -> assertThat(
                                 context.getBean(FlomClient.class).settings().server())

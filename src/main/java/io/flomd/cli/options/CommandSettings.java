@@ -298,8 +298,7 @@ public final class CommandSettings {
     }
 
     public ServerAddress.Multicast multicastServer() {
-        return new ServerAddress.Multicast(
-                Objects.requireNonNullElse(multicastAddress, ""), multicastPort, serviceName);
+        return new ServerAddress.Multicast(Objects.requireNonNullElse(multicastAddress, ""), multicastPort);
     }
 
     public ServerAddress unicastServer() {

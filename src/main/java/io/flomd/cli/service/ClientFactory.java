@@ -56,7 +56,9 @@ public record ClientFactory(CommandSettings settings, CommandContext context, lo
 
     public ClientSettings clientSettings(@Nullable String program) {
         String traceparent = context.environment().get("TRACEPARENT");
-        return ClientSettings.builder(server())
+        ServerAddress server = server();
+        return ClientSettings.builder(server)
+                .serviceName(server instanceof ServerAddress.Multicast ? settings.serviceName : null)
                 .networkInterface(settings.networkInterface)
                 .discovery(discovery(settings))
                 .keepalive(new Keepalive(

@@ -30,7 +30,8 @@ record DiscoveredHosts(CommandSettings settings, Output output) {
                 .distinct()
                 .toList();
         if (hosts.isEmpty() && settings.serviceName != null) {
-            throw CommandFailure.error("flom: no server answered discovery queries at " + target)
+            throw CommandFailure.error("flom: no server answered discovery queries at "
+                            + Discovery.describe(target, settings.serviceName))
                     .asNoServer(settings.status(ExitCase.NO_SERVER));
         } else if (hosts.isEmpty()) {
             output.err("flom: no server answered discovery queries at " + target + "; asking this host instead");
@@ -50,7 +51,9 @@ record DiscoveredHosts(CommandSettings settings, Output output) {
         try {
             NetworkInterface only =
                     settings.networkInterface == null ? null : NetworkInterface.getByName(settings.networkInterface);
-            return new Discovery(target, only, ClientFactory.discovery(settings), ClientObserver.NONE).findAll();
+            return new Discovery(
+                            target, settings.serviceName, only, ClientFactory.discovery(settings), ClientObserver.NONE)
+                    .findAll();
         } catch (FlomException | SocketException e) {
             if (e instanceof FlomException failure && FailureKind.of(failure) == FailureKind.NO_PATH) {
                 return List.of();
