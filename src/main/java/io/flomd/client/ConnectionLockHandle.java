@@ -52,9 +52,8 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
-    public boolean isConfirmedSince(long momentNanos) {
-        return connection.isConfirmedSince(momentNanos, settings.tryTimeout())
-                && (partLost == null || !partLost.isDone());
+    public boolean isTrusted(SleepDetector sleep) {
+        return connection.isTrusted(sleep, settings.tryTimeout()) && (partLost == null || !partLost.isDone());
     }
 
     @Override

@@ -201,10 +201,11 @@ public final class HeldLock implements AutoCloseable {
      *
      * <p>This method normally returns immediately. After this host has slept or its virtual machine was paused, another
      * client may have the lock. In that case the method asks the server, and returns false if none answers within
-     * {@link ClientSettings#tryTimeout}.
+     * {@link ClientSettings#tryTimeout}. During an orderly restart of the server, it returns true unless the sleep has
+     * used up the grace time.
      */
     public boolean isHeld() {
-        if (state.isHeld() && handle.isConfirmedSince(client.lastWakeNanos())) {
+        if (state.isHeld() && handle.isTrusted(client.sleep)) {
             return state.isHeld();
         }
         updateLoss();

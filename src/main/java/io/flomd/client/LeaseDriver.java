@@ -139,8 +139,9 @@ final class LeaseDriver implements LeaseSession.Environment {
     private void checkSleep(long nowNanos) {
         long lastWake = sleep.lastWakeNanos();
         if (lastWake != wakeNanos) {
+            long sleptNanos = sleep.sleptNanosAfter(wakeNanos);
             wakeNanos = lastWake;
-            session.onWake(nowNanos);
+            session.onWake(sleptNanos, nowNanos);
         }
     }
 

@@ -116,9 +116,9 @@ final class LeaseLockHandle implements LockHandle {
     }
 
     @Override
-    public boolean isConfirmedSince(long momentNanos) {
+    public boolean isTrusted(SleepDetector sleep) {
         driver.catchUp();
-        BooleanSupplier isKnown = () -> loss != null || driver.read(driver.session::isConfirmed);
+        BooleanSupplier isKnown = () -> loss != null || driver.read(() -> driver.session.isTrusted(System.nanoTime()));
         long endNanos = System.nanoTime() + Times.nanos(driver.settings.tryTimeout());
         return (isKnown.getAsBoolean() || driver.changes.awaitUninterruptibly(isKnown, endNanos))
                 && driver.read(() -> state.machine.state() == State.HELD);

@@ -97,6 +97,8 @@ final class LeaseSession implements LeaseLinks.Owner {
     private long wakeNanos;
     /** Whether a server has confirmed the lease and the state of its locks since then. */
     private boolean isConfirmed = true;
+    /** How long the host has slept since the lease was last confirmed. Meaningful only while it is unconfirmed. */
+    private long sleptNanos;
 
     private long attachment;
     private @Nullable LeaseLink attached;
@@ -126,14 +128,22 @@ final class LeaseSession implements LeaseLinks.Owner {
         return links.current();
     }
 
-    boolean isConfirmed() {
-        return isConfirmed;
+    /** Whether the lease is known to have survived the host's last sleep. */
+    boolean isTrusted(long nowNanos) {
+        return isConfirmed || promisedNanos(nowNanos) > 0;
+    }
+
+    /** Returns what the host's sleep has left of a promise. */
+    private long promisedNanos(long nowNanos) {
+        return validity.isPromised() ? Math.max(0, validity.untilNanos() - nowNanos - sleptNanos) : 0;
     }
 
     /** Returns how much longer the lease is certainly valid, or null if it is not open. */
     @Nullable
     Duration left(long nowNanos) {
-        return state != State.OPEN ? null : Duration.ofNanos(isConfirmed ? validity.untilNanos() - nowNanos : 0);
+        return state != State.OPEN
+                ? null
+                : Duration.ofNanos(isConfirmed ? validity.untilNanos() - nowNanos : promisedNanos(nowNanos));
     }
 
     /** Returns when {@link #onTime} has work, or {@link Times#NEVER}. */
@@ -167,7 +177,8 @@ final class LeaseSession implements LeaseLinks.Owner {
     }
 
     /** Handles a sleep of the host, after which the lease looks valid although it may have expired. */
-    void onWake(long nowNanos) {
+    void onWake(long lengthNanos, long nowNanos) {
+        sleptNanos = Math.min((isConfirmed ? 0 : sleptNanos) + lengthNanos, Times.MAX_NANOS);
         wakeNanos = nowNanos;
         isConfirmed = false;
         if (state == State.OPEN) {

@@ -14,12 +14,12 @@ interface LockHandle {
     String server();
 
     /**
-     * Returns whether the server has confirmed the lock's connection or lease since the given time. If necessary, asks
-     * the server and waits.
+     * Returns whether the lock's connection or lease has survived the host's last sleep. If necessary, asks the server
+     * and waits.
      *
      * @return false if the lock is lost, or no server answers within {@link ClientSettings#tryTimeout}
      */
-    boolean isConfirmedSince(long momentNanos);
+    boolean isTrusted(SleepDetector sleep);
 
     /**
      * Returns how the lock was lost, or null if no loss is known. This method may return a loss before {@link #watch}

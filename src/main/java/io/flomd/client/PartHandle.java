@@ -18,8 +18,8 @@ record PartHandle(HeldLock whole, LockHandle ofWhole, ResourceName name) impleme
     }
 
     @Override
-    public boolean isConfirmedSince(long momentNanos) {
-        return ofWhole.isConfirmedSince(momentNanos);
+    public boolean isTrusted(SleepDetector sleep) {
+        return ofWhole.isTrusted(sleep);
     }
 
     @Override

@@ -73,6 +73,11 @@ final class SessionClock {
         return nowNanos - confirmedNanos < timeout.trustedNanos();
     }
 
+    /** Like {@link #isTrusted}, but also counts the time for which the host has slept. */
+    boolean isTrustedDespite(SleepDetector sleep, long nowNanos) {
+        return isTrusted(nowNanos + sleep.sleptNanosAfter(confirmedNanos));
+    }
+
     boolean isInGrace(long nowNanos) {
         return nowNanos - graceEndNanos < 0;
     }

@@ -132,7 +132,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     }
 
     @Override
-    public boolean isConfirmedSince(long momentNanos) {
+    public boolean isTrusted(SleepDetector sleep) {
         return locks.stream().allMatch(HeldLock::isHeld);
     }
 

@@ -1,5 +1,10 @@
 package io.flomd.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.flomd.client.transport.Times;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -7,11 +12,15 @@ import java.util.function.LongSupplier;
  * {@link System#nanoTime()} stands still while the wall clock advances.
  *
  * <p>Setting the wall clock forward has the same effect, so a jump never means that a lock is lost. It only makes the
- * client confirm its locks with the server. Thread-safe.
+ * client confirm its locks with the server. A server that has stopped with a promise cannot be asked, so the jump then
+ * counts as time that has passed of the promise. Thread-safe.
  */
 final class SleepDetector {
     /** Jumps of the wall clock below this size are ignored, because they are too short to matter for a lease. */
     static final long TOLERANCE_MILLIS = 100;
+
+    /** The number of jumps that are remembered. An older one is added to the next, so it counts for longer. */
+    static final int MAX_JUMPS = 16;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -20,6 +29,11 @@ final class SleepDetector {
     private volatile long differenceMillis;
 
     private volatile long lastWakeNanos = startNanos;
+
+    @GuardedBy("this")
+    private final Deque<Jump> jumps = new ArrayDeque<>();
+
+    private record Jump(long detectedNanos, long millis) {}
 
     SleepDetector(LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
@@ -39,15 +53,34 @@ final class SleepDetector {
             // Read again if this thread was descheduled between reading the two clocks.
         } while (System.nanoTime() - now > NANOS_PER_MILLI);
         long difference = wall - (now - startNanos) / NANOS_PER_MILLI;
-        long jump = difference - differenceMillis;
-        if (jump > TOLERANCE_MILLIS) {
-            // Write lastWakeNanos before the clock difference, so that a thread that sees the new clock difference also
-            // sees the wake-up time.
-            lastWakeNanos = now;
-        }
-        if (Math.abs(jump) > TOLERANCE_MILLIS) {
-            differenceMillis = difference;
+        if (Math.abs(difference - differenceMillis) > TOLERANCE_MILLIS) {
+            onJump(difference);
         }
         return lastWakeNanos;
+    }
+
+    private synchronized void onJump(long difference) {
+        long millis = difference - differenceMillis;
+        if (millis > TOLERANCE_MILLIS) {
+            if (jumps.size() == MAX_JUMPS) {
+                Jump oldest = jumps.remove();
+                Jump next = jumps.remove();
+                jumps.addFirst(new Jump(next.detectedNanos, oldest.millis + next.millis));
+            }
+            // Write lastWakeNanos before the clock difference, so that a thread that sees the new clock difference also
+            // sees the wake-up time.
+            lastWakeNanos = System.nanoTime();
+            jumps.add(new Jump(lastWakeNanos, millis));
+        }
+        differenceMillis = difference;
+    }
+
+    /** Returns the total length of the sleeps that {@link #lastWakeNanos} has detected after this moment. */
+    synchronized long sleptNanosAfter(long momentNanos) {
+        long millis = 0;
+        for (Jump jump : jumps) {
+            millis += jump.detectedNanos - momentNanos > 0 ? jump.millis : 0;
+        }
+        return Math.min(TimeUnit.MILLISECONDS.toNanos(millis), Times.MAX_NANOS);
     }
 }

@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +52,7 @@ class OrderlyRestartIT {
     private final List<FlomClient> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<String> options = new ArrayList<>();
+    private final AtomicLong clockJumpMillis = new AtomicLong();
     private @Nullable ClientTls tls;
     private ConfigurableApplicationContext server;
 
@@ -92,10 +94,13 @@ class OrderlyRestartIT {
     }
 
     private FlomClient client(int at, boolean hasLease) {
-        FlomClient client = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", at))
-                .lease(hasLease ? Duration.ofSeconds(30) : null)
-                .tls(tls)
-                .build());
+        FlomClient client = new FlomClient(
+                ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", at))
+                        .lease(hasLease ? Duration.ofSeconds(30) : null)
+                        .tls(tls)
+                        .build(),
+                ClientObserver.NONE,
+                () -> System.currentTimeMillis() + clockJumpMillis.get());
         clients.add(client);
         return client;
     }
@@ -154,6 +159,26 @@ class OrderlyRestartIT {
         assertThat(List.of(kept, later, pair)).allMatch(HeldLock::isHeld);
         client.close();
         other.acquire(LockRequest.of("/kept").waitingAtMost(LIMIT));
+    }
+
+    @Test
+    void clockJumpsDuringTheOutageOnlyShortenThePromise() throws Exception {
+        start("data");
+        List<HeldLock> locks = List.of(
+                client(port, false).acquire(LockRequest.of("/plain")),
+                client(port, true).acquire(LockRequest.of("/leased")));
+        // The server confirms the locks after this jump, so it must not count later.
+        clockJumpMillis.addAndGet(Duration.ofHours(1).toMillis());
+        assertThat(locks).allMatch(HeldLock::isHeld);
+        server.close();
+
+        clockJumpMillis.addAndGet(Duration.ofMinutes(2).toMillis());
+        assertThat(locks).allMatch(HeldLock::isHeld);
+        clockJumpMillis.addAndGet(Duration.ofMinutes(3).toMillis());
+        assertThat(locks).noneMatch(HeldLock::isHeld);
+
+        start("data");
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(locks).allMatch(HeldLock::isHeld));
     }
 
     @Test

@@ -79,8 +79,8 @@ public final class PlayedSession {
     }
 
     /** Tells the session that the host has slept. */
-    public void wake() {
-        run(session::onWake);
+    public void wake(long sleptNanos) {
+        run(now -> session.onWake(sleptNanos, now));
     }
 
     /** Whether the application, if it asked now, would be told that the locks of this lease are held. */

@@ -124,4 +124,21 @@ class SleepDetectorTest extends ClientFixture {
         wall.addAndGet(SleepDetector.TOLERANCE_MILLIS * 2);
         assertThat(sleep.lastWakeNanos()).isGreaterThan(begin);
     }
+
+    @Test
+    void addsUpLaterSleepsEvenIfThereAreTooManyToRemember() {
+        SleepDetector sleep = new SleepDetector(() -> System.nanoTime() / 1_000_000 + jumpMillis.get());
+        long begin = sleep.lastWakeNanos();
+        long beforeLast = begin;
+        int count = 2 * SleepDetector.MAX_JUMPS;
+        for (int i = 0; i < count; i++) {
+            beforeLast = sleep.lastWakeNanos();
+            jumpMillis.addAndGet(Duration.ofHours(1).plusSeconds(1).toMillis());
+        }
+
+        assertThat(sleep.sleptNanosAfter(sleep.lastWakeNanos())).isZero();
+        assertThat(Duration.ofNanos(sleep.sleptNanosAfter(beforeLast)).toHours())
+                .isEqualTo(1);
+        assertThat(Duration.ofNanos(sleep.sleptNanosAfter(begin)).toHours()).isEqualTo(count);
+    }
 }

@@ -202,9 +202,10 @@ final class ClientSimulation implements LogWitness {
         } else if (random.nextBoolean()) {
             fault(time::freeze, time::thaw);
         } else {
+            long asleepMicros = time.wallMicros();
             fault(time::sleep, () -> {
                 time.wake();
-                victim.session.wake();
+                victim.session.wake((time.wallMicros() - asleepMicros) * 1_000);
                 time.thaw();
             });
         }
