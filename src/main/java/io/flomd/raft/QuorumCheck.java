@@ -44,11 +44,16 @@ record QuorumCheck(Followers followers, NodeLinks links, Duration timeout) {
     }
 
     /** Returns the names of the inactive voters, or an empty list if a majority is active. */
-    private List<String> missingForMajority(RaftServer.Division leader, List<RaftPeer> voters) {
+    private List<String> missingForMajority(RaftServer.Division leader, List<RaftPeer> voters)
+            throws RefusedChangeException {
+        long term = leader.getInfo().getCurrentTerm();
         int majority = voters.size() / 2 + 1;
         List<RaftPeer> following = await(leader, voters, majority);
         if (following.size() >= majority) {
             return List.of();
+        } else if (leader.getInfo().getCurrentTerm() != term) {
+            // The voters may be following a new leader, so the request is repeated there.
+            throw new RefusedChangeException(MembershipChanges.NOT_LEADING);
         }
         return voters.stream()
                 .filter(voter -> !following.contains(voter))
