@@ -70,9 +70,9 @@ final class ScheduledRun {
         }
         return FailureKind.of(e).isOutage()
                 ? CommandFailure.withStatus(settings.status(ExitCase.NO_SERVER), message)
-                        .because(
-                                "job '" + settings.resourceName()
-                                        + "' did not run here, because it needs a running server and never starts a temporary one")
+                        .because("job '" + settings.resourceName()
+                                + "' did not run here, because it needs a running server"
+                                + (settings.daemonLifespanMillis == 0 ? "" : " and never starts a temporary one"))
                 : CommandFailure.error(message);
     }
 

@@ -129,6 +129,14 @@ class ScheduledRunTest {
         assertEnds(CommandRun.of("-r/a", "--once-per=day", "true"), 99, "never starts a temporary one");
     }
 
+    @Test
+    void mentionsNoTemporaryServerIfThatIsTurnedOff() {
+        CommandRun run =
+                CommandRun.of("-a127.0.0.1", "-p1", "-d0", "--reconnect-timeout=0", "-r/a", "--once-per=day", "true");
+        assertEnds(run, 99, "did not run here");
+        assertThat(run.err()).doesNotContain("temporary");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --once-per=day                           | requires -r

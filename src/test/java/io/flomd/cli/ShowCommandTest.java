@@ -251,6 +251,15 @@ class ShowCommandTest {
     }
 
     @Test
+    void suggestsTheServersHostOnlyIfLoopbackWasNotTried() {
+        String advice = "run this command on the server's host";
+        assertThat(CommandRun.of("--show-url", "http://127.0.0.2:1", "--show").err())
+                .contains(advice);
+        assertThat(CommandRun.of("--show-url", "http://127.0.0.1:1", "--show").err())
+                .doesNotContain(advice);
+    }
+
+    @Test
     void triesUrlsInOrderUntilOneIsReachable() {
         CommandRun run = CommandRun.of("--show-url", "http://127.0.0.1:1," + url + ",http://127.0.0.1:2", "--show");
         assertThat(run).isEqualTo(new CommandRun(0, "answer to /locks\n", ""));

@@ -249,7 +249,7 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
                 return new Answer(service, url, call.send(), token, tls);
             } catch (IOException e) {
                 if (!service.text().startsWith("http://" + LOOPBACK + ":") || !(e instanceof SocketException)) {
-                    throw failure(url + " did not respond: " + ServiceUrl.reason(e));
+                    throw failure(url + " did not respond: " + ServiceUrl.reason(e), "");
                 }
                 // An HTTPS port closes the connection without reading the request.
                 unreachable
@@ -261,7 +261,13 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
                 }
             }
         }
-        throw failure(unreachable.toString());
+        boolean isRemote =
+                addresses.stream().noneMatch(service -> service.text().contains("//" + LOOPBACK + ":"));
+        throw failure(
+                unreachable.toString(),
+                isRemote
+                        ? ". By default, it accepts only local connections (server.address), so run this command on the server's host"
+                        : "");
     }
 
     private @Nullable SSLContext tls(ServiceUrl service, boolean hasToken) throws CommandFailure, IOException {
@@ -341,9 +347,9 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
         return token;
     }
 
-    private CommandFailure failure(String what) {
+    private CommandFailure failure(String what, String advice) {
         return CommandFailure.error("flom: the HTTP API at " + what + "; set its address with --show-url, "
-                        + URL_VARIABLE + " or [Monitor]/ShowUrl")
+                        + URL_VARIABLE + " or [Monitor]/ShowUrl" + advice)
                 .asNoServer(settings.status(ExitCase.NO_SERVER));
     }
 }
