@@ -186,11 +186,14 @@ final class Failover {
         @Nullable
         Round onFailure(String server, int addressCount, FlomException why) {
             skipped.add(server);
-            if (FailureKind.of(why) == FailureKind.SILENT) {
+            boolean isSilent = FailureKind.of(why) == FailureKind.SILENT;
+            if (isSilent) {
                 onSilence(server);
             }
-            // If one server refuses the client and another is not ready, the second may still serve it.
-            FlomException known = failure != null && FailureKind.of(failure).isOutage() ? failure : why;
+            // The round ends with the failure of the server that is most likely to serve the client: one that may only
+            // be slow, then one that is not ready, and last one that refuses the client.
+            FlomException known =
+                    !isSilent && failure != null && FailureKind.of(failure).isOutage() ? failure : why;
             failure = known;
             return skipped.size() < addressCount ? null : endRound(known, addressCount > 1);
         }

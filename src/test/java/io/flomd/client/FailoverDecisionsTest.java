@@ -64,6 +64,21 @@ class FailoverDecisionsTest {
         assertThat(FailureKind.of(patience.failure(end))).isEqualTo(reported);
     }
 
+    /** During a rolling restart, one node turns requests away while the others are slow because the leader changes. */
+    @ParameterizedTest
+    @CsvSource({"closed, silent", "silent, closed"})
+    void shortWaitTimesOutWhenOneNodeIsStoppingAndTheOtherIsSlow(String first, String second) {
+        Patience patience = patience(100);
+        assertThat(search.onFailure("a", 2, failures.get(first))).isNull();
+        Round round = search.onFailure("b", 2, failures.get(second));
+
+        assertThat(patience.onRound(round, SECOND)).isNegative();
+        assertThat(patience.failure(SECOND))
+                .isInstanceOfSatisfying(
+                        LockNotAcquiredException.class,
+                        e -> assertThat(e.reason()).isEqualTo(LockNotAcquiredException.Reason.TIMEOUT));
+    }
+
     @Test
     void pausesDoubleUpToTheirMaximum() {
         assertThat(Failover.pauseNanos(1)).isPositive().isEqualTo(2 * Failover.pauseNanos(0));
