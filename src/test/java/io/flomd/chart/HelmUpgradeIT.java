@@ -67,9 +67,14 @@ class HelmUpgradeIT {
 
     /** The new chart must not change any immutable field of the StatefulSet. */
     @ParameterizedTest
-    @ValueSource(strings = {"cluster", "host-network-cluster"})
-    void upgradesFromOlderChartVersionWithoutDeletingObjects(String mode) {
-        String values = " -f " + folder.resolve("helm/flomd/examples/" + mode + ".yaml");
+    @ValueSource(
+            strings = {
+                " --set cluster.enabled=true,cluster.storage=8Gi,cluster.storageClass=fast",
+                " -f EXAMPLES/host-network-cluster.yaml"
+            })
+    void upgradesFromOlderChartVersionWithoutDeletingObjects(String options) {
+        String values = options.replace(
+                "EXAMPLES", folder.resolve("helm/flomd/examples").toString());
         installEarlier(values);
         succeed("helm upgrade flomd helm/flomd" + OPTIONS + values);
         assertThat(api.takeChanges())

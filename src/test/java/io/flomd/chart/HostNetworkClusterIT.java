@@ -84,7 +84,8 @@ class HostNetworkClusterIT {
             for (String address : List.of("10.77.0.1", "10.77.0.2", "10.77.0.3")) {
                 expected.add(
                         address + " <?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\""
-                                + " table=\"" + table + "\" kind=\"cluster\">" + "<network address=\"" + address
+                                + " table=\"" + table + "\" kind=\"cluster\" service=\"locks.example.com\">"
+                                + "<network address=\"" + address
                                 + "\" port=\"" + PORT + "\"/></msg>");
             }
             assertThat(probe.text().lines()).containsExactlyInAnyOrderElementsOf(expected);

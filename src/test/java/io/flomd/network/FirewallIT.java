@@ -97,7 +97,7 @@ class FirewallIT {
         String leader = nodes.leader();
         restart(nodes.others(leader), OtherBuilds.earlier(Releases.LATEST));
         try {
-            assertThat(idleLeader()).isEqualTo(leader);
+            assertThat(idleLeader()).as(nodes::describe).isEqualTo(leader);
             checkLeaderYields(leader, "input", ALL_PORTS, "drop");
         } finally {
             openFirewalls();
