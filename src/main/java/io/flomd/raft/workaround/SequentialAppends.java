@@ -15,13 +15,15 @@ import org.apache.ratis.util.ProtoUtils;
 
 /**
  * A proxy for the Ratis server that passes a leader's entries on only after all earlier entries have been written, and
- * puts the actual commit index into every reply. Ratis 3.3.0 has two faults here:
+ * puts the actual commit index into every reply. Ratis 3.3.0 has three faults here:
  *
  * <ul>
  *   <li>While it is writing, it treats entries with the same first index as duplicates, even if they come from a new
  *       leader. It then acknowledges an entry that it does not have, and the leader never resends that entry.
  *   <li>It reports a commit index beyond its log, both in heartbeats during a write and for a batch that begins with
  *       the first entry. This node's disk would then be mistaken for a stale copy.
+ *   <li>For a request without a previous entry, it commits one entry more than it has compared with the leader's log.
+ *       In a new cluster, that entry can come from a former leader, and this node would then refuse to replace it.
  * </ul>
  */
 final class SequentialAppends {
@@ -43,7 +45,7 @@ final class SequentialAppends {
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("appendEntriesAsync")) {
                         AppendEntriesRequestProto request = (AppendEntriesRequestProto) arguments[0];
-                        return ordered.append(request)
+                        return ordered.append(withVerifiedCommit(request))
                                 .thenApply(reply -> reply.toBuilder()
                                         .setFollowerCommit(ordered.committedIndex(request))
                                         .build());
@@ -57,6 +59,15 @@ final class SequentialAppends {
                         throw e.getCause();
                     }
                 });
+    }
+
+    /** Limits the commit index of a request that begins at index 0 to the entries that the request itself contains. */
+    private static AppendEntriesRequestProto withVerifiedCommit(AppendEntriesRequestProto request) {
+        return request.hasPreviousLog()
+                ? request
+                : request.toBuilder()
+                        .setLeaderCommit(Math.min(request.getLeaderCommit(), request.getEntriesCount() - 1L))
+                        .build();
     }
 
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {

@@ -91,6 +91,29 @@ class SequentialAppendsNeededTest {
         resultOf(blocked);
     }
 
+    @Test
+    void unpatchedRatisCommitsFirstEntryOfFormerLeader() throws Exception {
+        resultOf(send(follower.requestFrom(firstLeader, 1).addEntries(entry(1, 0))));
+        resultOf(send(follower.requestFrom(secondLeader, 2).setLeaderCommit(0)));
+
+        assertThat(log.getLastCommittedIndex())
+                .as(fixed("commits only entries that it has compared", "SequentialAppends.withVerifiedCommit"))
+                .isZero();
+    }
+
+    @Test
+    void patchedFollowerReplacesFirstEntryOfFormerLeaderBeforeItCommits() throws Exception {
+        server = SequentialAppends.of(server);
+        resultOf(send(follower.requestFrom(firstLeader, 1).addEntries(entry(1, 0))));
+        resultOf(send(follower.requestFrom(secondLeader, 2).setLeaderCommit(0)));
+        assertThat(log.getLastCommittedIndex()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
+
+        resultOf(send(
+                follower.requestFrom(secondLeader, 2).addEntries(entry(2, 0)).setLeaderCommit(1)));
+        assertThat(log.getTermIndex(0).getTerm()).isEqualTo(2);
+        assertThat(log.getLastCommittedIndex()).isZero();
+    }
+
     private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto.Builder request)
             throws IOException {
         return server.appendEntriesAsync(request.build());
