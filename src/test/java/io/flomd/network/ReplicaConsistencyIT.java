@@ -40,8 +40,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicaConsistencyIT {
     /** The number of rounds, each of which restarts one node. Use {@code -Dcluster.rounds=20} for a long run. */
     private static final int ROUNDS = Integer.getInteger("cluster.rounds", 1);
-    /** The number of waiting requests, which is more than the table processes in one command. */
-    private static final int WAITS = 1_000;
+    /**
+     * The number of waiting requests. The planted table processes one in each command, so a node has this many commands
+     * in which to notice the disconnect.
+     */
+    private static final int WAITS = 200;
 
     private static final int EXCLUSIVE = 5;
     private static final int FATAL_ERROR_STATUS = 70;
@@ -57,6 +60,8 @@ class ReplicaConsistencyIT {
     private static final String FAULT = "planted.fault";
 
     private static final List<Change> PLANTED = List.of(
+            Change.value("src/main/java/io/flomd/table/LockTable.java", "MAX_SERVED_PER_COMMAND", 1),
+            Change.none("src/main/java/io/flomd/table/ApplyContext.java"),
             new Change("src/main/java/io/flomd/table/CreationWaits.java", "cancel", "forget", """
                     $;
                     io.flomd.resource.ResourceName key = wait.request.resource().resource();
@@ -127,6 +132,7 @@ class ReplicaConsistencyIT {
                 }
                 return isHit;
             });
+            System.out.printf("%s reached the moment in attempt %d%n", name, tries.get());
             awaits("a snapshot").until(() -> {
                 String log = nodes.log(name);
                 return log.lastIndexOf("a snapshot of") > log.lastIndexOf(HIT);
