@@ -276,6 +276,16 @@ public final class ClusterNodes implements AutoCloseable {
         return servers.leader();
     }
 
+    /** Asks the cluster to make a node the leader. The cluster may refuse, so the caller must check the result. */
+    public void requestLeadership(String name, String operatorToken) {
+        curl(
+                name,
+                "/api/v1/cluster/leader?reason=test&node=" + name,
+                "-m30",
+                "-XPUT",
+                "-HAuthorization: Bearer " + operatorToken);
+    }
+
     public String follower() {
         return others(leader()).get(0);
     }

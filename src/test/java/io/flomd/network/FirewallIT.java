@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("release")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // the tests share the nodes, which are slow to start
 class FirewallIT {
+    private static final String TOKEN = "operator-token-of-tests";
     private static final String ALL_PORTS = "8080, 28015, 28016";
     private static final Duration GRANT_LIMIT = Duration.ofSeconds(20);
 
@@ -51,7 +52,8 @@ class FirewallIT {
     void startNodes(@TempDir Path root) {
         SystemRequirements.requireNamespaces("ip", "sysctl", "curl", "nft");
         // One test goes back to the latest release, which needs a table of its level.
-        nodes = new ClusterNodes(root, "--flom.cluster.max-level=" + LockTable.LEVEL_5);
+        nodes = new ClusterNodes(
+                root, "--flom.cluster.max-level=" + LockTable.LEVEL_5, "--flom.admin.operator-token=" + TOKEN);
     }
 
     @AfterEach
@@ -97,6 +99,7 @@ class FirewallIT {
         String leader = nodes.leader();
         restart(nodes.others(leader), OtherBuilds.earlier(Releases.LATEST));
         try {
+            restoreLeader(leader);
             assertThat(idleLeader()).as(nodes::describe).isEqualTo(leader);
             checkLeaderYields(leader, "input", ALL_PORTS, "drop");
         } finally {
@@ -105,10 +108,20 @@ class FirewallIT {
         }
     }
 
+    /** Undoes an election. While one follower restarts, a pause of the other one costs the leader its majority. */
+    private void restoreLeader(String leader) {
+        await(leader + " to lead again").atMost(LIMIT).until(() -> {
+            if (!nodes.leader().equals(leader)) {
+                nodes.requestLeadership(leader, TOKEN);
+            }
+            return nodes.leader().equals(leader);
+        });
+    }
+
     private void restart(List<String> names, List<String> build) {
         for (String name : names) {
             nodes.stop(name);
-            nodes.install(name, build);
+            nodes.install(name, build, "--flom.admin.operator-token=" + TOKEN);
             nodes.start(name);
             nodes.awaitReady(name);
         }

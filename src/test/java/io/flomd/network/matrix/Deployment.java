@@ -101,12 +101,7 @@ final class Deployment implements AutoCloseable {
             return;
         }
         await(leader + " to lead again").atMost(Job.START_LIMIT).until(() -> {
-            nodes.curl(
-                    leader,
-                    "/api/v1/cluster/leader?reason=test&node=" + leader,
-                    "-m30",
-                    "-XPUT",
-                    "-HAuthorization: Bearer " + OPERATOR_TOKEN);
+            nodes.requestLeadership(leader, OPERATOR_TOKEN);
             // No lease expires during this time after an election.
             Pause.until(System.currentTimeMillis() + Timers.NODE_LEASE);
             return nodes.leader().equals(leader);
