@@ -50,8 +50,8 @@ public final class Haproxy implements AutoCloseable {
 
     /**
      * Starts a proxy on a simulated host, and waits until it listens. It forwards the default lock and HTTP ports to
-     * the first server that is ready. Its idle timeout is an hour, so that it does not detect a lost client for the
-     * server.
+     * the first server that is ready, with the health checks that networking.md requires. Its idle timeout is an hour,
+     * so that it does not detect a lost client for the server.
      */
     public static void startOn(Host host, Path folder, List<String> servers) throws IOException {
         StringBuilder text = new StringBuilder("""
@@ -64,6 +64,7 @@ public final class Haproxy implements AutoCloseable {
                     option redispatch
                     option httpchk GET /actuator/health/readiness HTTP/1.1
                     http-check send hdr Host localhost
+                    default-server fastinter 500ms
                 """);
         for (int port : List.of(28_015, 8080)) {
             text.append("listen port%d\n    bind :%d\n".formatted(port, port));
