@@ -304,8 +304,10 @@ class FailoverTest {
                                 .reconnectTimeout(limit)
                                 .build())) {
             CompletableFuture<HeldLock> waiter = acquire(client, REQUEST);
+            await().atMost(LIMIT).until(() -> server.received().size() == 1);
             CompletableFuture<HeldLock> limited = acquire(client, REQUEST.waitingAtMost(Duration.ofMillis(200)));
-            await().atMost(LIMIT).until(() -> server.received().size() == 2);
+            // On a busy machine, the withdrawal of the second request may have arrived too.
+            await().atMost(LIMIT).until(() -> server.received().size() >= 2);
             long beginNanos = System.nanoTime();
             server.close();
             assertThatThrownBy(() -> get(limited))
