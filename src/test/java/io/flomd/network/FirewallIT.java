@@ -121,7 +121,7 @@ class FirewallIT {
     private void restart(List<String> names, List<String> build) {
         for (String name : names) {
             nodes.stop(name);
-            nodes.install(name, build, "--flom.admin.operator-token=" + TOKEN);
+            nodes.install(name, build);
             nodes.start(name);
             nodes.awaitReady(name);
         }
