@@ -136,12 +136,11 @@ final class RatisNode implements AutoCloseable {
             ServerServiceDefinition service,
             RequestCheck check) {
         Parameters parameters = new Parameters();
-        PatchedGrpc.register(parameters, followers, new GuardedRpc.Options(!settings.isSingleServer(), vote -> {
-            if (System.nanoTime() - electableNanos < 0) {
-                throw new IOException("this node has just resigned");
-            }
-            check.checkVote(vote);
-        }));
+        PatchedGrpc.register(
+                parameters,
+                followers,
+                new GuardedRpc.Options(
+                        !settings.isSingleServer(), () -> System.nanoTime() - electableNanos >= 0, check::checkVote));
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, types) ->

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -14,8 +15,8 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy for the transport of Ratis 3.3.0, which has no hook for the votes that a candidate receives, and binds a port
- * even for a single node.
+ * A proxy for the transport of Ratis 3.3.0, which has no hook for the votes that a candidate requests and receives, and
+ * binds a port even for a single node.
  */
 public final class GuardedRpc implements InvocationHandler {
     private final GrpcServices transport;
@@ -31,8 +32,10 @@ public final class GuardedRpc implements InvocationHandler {
      * The behavior of the transport.
      *
      * @param listens whether to bind the port for other nodes
+     * @param isElectable whether this node may request votes. Otherwise, its requests are not even sent, because a
+     *     follower that grants a pre-vote postpones its own election
      */
-    public record Options(boolean listens, VoteCheck votes) {}
+    public record Options(boolean listens, BooleanSupplier isElectable, VoteCheck votes) {}
 
     private GuardedRpc(GrpcServices transport, Options options) {
         this.transport = transport;
@@ -53,6 +56,9 @@ public final class GuardedRpc implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals("requestVote")) {
+            if (!options.isElectable.getAsBoolean()) {
+                throw new IOException("this node must not be elected at present");
+            }
             RequestVoteReplyProto vote = transport.requestVote((RequestVoteRequestProto) arguments[0]);
             options.votes.check(vote);
             return vote;
