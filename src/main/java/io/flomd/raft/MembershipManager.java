@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,11 +98,21 @@ final class MembershipManager {
             // gRPC refuses some host names, such as those with an underscore.
             return CompletableFuture.failedFuture(e);
         }
-        // A node of release 1.0.0 leaves its cluster for good if a request says that the cluster was recovered.
-        NodeHandshake own = handshakeWith(record().withoutLineage());
-        return link.callAsync(NodeMessages.HANDSHAKE, own.bytes(), ANSWER_TIMEOUT)
+        return link.callAsync(NodeMessages.HANDSHAKE, question(), ANSWER_TIMEOUT)
                 .thenApply(NodeHandshake::of)
                 .toCompletableFuture();
+    }
+
+    /** Like {@link #handshake(String)}, but over one of the channels of Ratis. */
+    CompletableFuture<NodeHandshake> handshake(Channel over) {
+        return NodeLink.callAsync(over, NodeMessages.HANDSHAKE, question(), ANSWER_TIMEOUT)
+                .thenApply(NodeHandshake::of)
+                .toCompletableFuture();
+    }
+
+    private byte[] question() {
+        // A node of release 1.0.0 leaves its cluster for good if a request says that the cluster was recovered.
+        return handshakeWith(record().withoutLineage()).bytes();
     }
 
     /** Returns the handshake of the node at this address, or null if it does not answer. */

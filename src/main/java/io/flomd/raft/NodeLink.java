@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -135,8 +136,23 @@ final class NodeLink implements AutoCloseable {
 
     /** Like {@link #call}, but does not block. */
     CompletionStage<byte[]> callAsync(MethodDescriptor<byte[], byte[]> method, byte[] request, Duration timeout) {
+        return callAsync(channel(), method, request, timeout, this::noteFailure);
+    }
+
+    /** Sends a request over a channel that belongs to no link. Does not block. */
+    static CompletionStage<byte[]> callAsync(
+            Channel over, MethodDescriptor<byte[], byte[]> method, byte[] request, Duration timeout) {
+        return callAsync(over, method, request, timeout, () -> {});
+    }
+
+    private static CompletionStage<byte[]> callAsync(
+            Channel over,
+            MethodDescriptor<byte[], byte[]> method,
+            byte[] request,
+            Duration timeout,
+            Runnable onFailure) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        ClientCalls.asyncUnaryCall(channel().newCall(method, within(timeout)), request, new StreamObserver<>() {
+        ClientCalls.asyncUnaryCall(over.newCall(method, within(timeout)), request, new StreamObserver<>() {
             @Override
             public void onNext(byte[] value) {
                 answer.complete(value);
@@ -144,7 +160,7 @@ final class NodeLink implements AutoCloseable {
 
             @Override
             public void onError(Throwable failure) {
-                noteFailure();
+                onFailure.run();
                 answer.completeExceptionally(failure);
             }
 

@@ -55,14 +55,13 @@ final class StaleConnectionMonitor implements AutoCloseable {
     private final RatisNode ratis;
     private final NodeLinks links;
     private final MembershipManager membership;
+    private final StandbyConnections standby;
     private final Duration silence;
     private final ElectionTimeout elections;
     private final ScheduledExecutorService watch = Executors.newSingleThreadScheduledExecutor(task ->
             Daemon.newBuilder().setName("flom-silent-nodes").setRunnable(task).build());
     /** Used only on the thread of {@link #watch}. */
     private final Map<RaftPeerId, Silence> silences = new HashMap<>();
-
-    private long leaderSeenNanos = System.nanoTime();
 
     /**
      * @param links the connections for probes, which are separate from those of Ratis
@@ -72,6 +71,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
         this.ratis = ratis;
         this.links = links;
         this.membership = membership;
+        this.standby = new StandbyConnections(ratis.addresses(), membership);
         this.elections = new ElectionTimeout(electionTimeout);
         Duration several = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
         this.silence = several.compareTo(MIN_SILENCE) > 0 ? several : MIN_SILENCE;
@@ -92,6 +92,7 @@ final class StaleConnectionMonitor implements AutoCloseable {
                 elections.update(division);
                 ratis.addresses().follow(division.getRaftConf().getAllPeers());
             }
+            standby.keepOpen(division == null || division.getInfo().isLeader() ? List.of() : otherVoters(division));
             for (RaftPeer node : update()) {
                 silences.computeIfAbsent(node.getId(), id -> new Silence()).check(node);
             }
@@ -133,31 +134,35 @@ final class StaleConnectionMonitor implements AutoCloseable {
 
     /**
      * Returns the members to probe. The leader probes its silent followers, and also itself if its address in the log
-     * is outdated. A node that has had no leader for a while probes all other members, because it needs their votes.
+     * is outdated. Any other node probes the members that are silent on its {@link StandbyConnections}.
      */
     private List<RaftPeer> silent(RaftServer.@Nullable Division current) {
-        if (current == null || current.getInfo().getLeaderId() != null) {
-            leaderSeenNanos = System.nanoTime();
-            List<RaftPeer> silent = new ArrayList<>(ratis.followers.silentFor(silence));
-            RaftPeer own = current == null || !current.getInfo().isLeader()
-                    ? null
-                    : current.getRaftConf().getPeer(current.getId());
-            if (own != null
-                    && !membership.otherAddresses(own.getId().toString()).contains(own.getAddress())) {
-                silent.add(own);
-            }
-            return silent;
+        if (current == null) {
+            return List.of();
         }
-        return System.nanoTime() - leaderSeenNanos < silence.toNanos()
-                ? List.of()
-                : current.getRaftConf().getCurrentPeers().stream()
-                        .filter(node -> !node.getId().equals(current.getId()))
-                        .toList();
+        if (!current.getInfo().isLeader()) {
+            return otherVoters(current).stream()
+                    .filter(node -> standby.isSilentFor(node, silence))
+                    .toList();
+        }
+        List<RaftPeer> silent = new ArrayList<>(ratis.followers.silentFor(silence));
+        RaftPeer own = current.getRaftConf().getPeer(current.getId());
+        if (own != null && !membership.otherAddresses(own.getId().toString()).contains(own.getAddress())) {
+            silent.add(own);
+        }
+        return silent;
+    }
+
+    private static List<RaftPeer> otherVoters(RaftServer.Division division) {
+        return division.getRaftConf().getCurrentPeers().stream()
+                .filter(node -> !node.getId().equals(division.getId()))
+                .toList();
     }
 
     @Override
     public void close() {
         watch.shutdownNow();
+        standby.close();
     }
 
     private final class Silence {

@@ -15,8 +15,8 @@
  *       {@code ClusterRecovery} restarts a cluster from one node.
  *   <li>Calls between nodes: {@code NodeMessages} defines them, {@code NodeLink} is the client, and {@code NodeService}
  *       is the server. {@code SharedSecret} or {@code Certificates} authenticates the nodes.
- *   <li>Monitoring: {@code MemberClocks} keeps a node with a wrong clock from leading, and
- *       {@code StaleConnectionMonitor} replaces dead connections.
+ *   <li>Monitoring: {@code MemberClocks} keeps a node with a wrong clock from leading, {@code StandbyConnections} keeps
+ *       followers ready for an election, and {@code StaleConnectionMonitor} replaces dead connections.
  * </ul>
  */
 @NullMarked

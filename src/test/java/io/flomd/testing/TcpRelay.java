@@ -45,6 +45,13 @@ public final class TcpRelay implements AutoCloseable {
         entrance.close();
     }
 
+    /** Returns the number of connections that are neither closed nor lost. */
+    public long openConnections() {
+        return links.stream()
+                .filter(link -> !link.isLost && !link.caller.isClosed())
+                .count();
+    }
+
     public int port() {
         return entrance.getLocalPort();
     }

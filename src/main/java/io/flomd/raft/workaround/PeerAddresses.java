@@ -11,17 +11,21 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Controls the addresses at which Ratis connects to the other nodes. An address normally comes from the configuration
  * in the log, but is overridden if the member has been found elsewhere. On its own, Ratis 3.3.0 uses a node's first
- * address until the process exits. Thread-safe.
+ * address until the process exits. This class also exposes the connections, which Ratis keeps private. Thread-safe.
  */
 public final class PeerAddresses {
-    private static final Field PEERS = field("peers");
-    private static final Field LOCK = field("resetLock");
+    private static final String CLIENT = "org.apache.ratis.grpc.server.GrpcServerProtocolClient";
+    private static final Field PEERS = field(PeerProxyMap.class.getName(), "peers");
+    private static final Field LOCK = field(PeerProxyMap.class.getName(), "resetLock");
+    private static final Field ENTRY_CHANNEL = field(CLIENT, "channel");
+    private static final Field HEARTBEAT_CHANNEL = field(CLIENT, "hbChannel");
 
     private final RaftServer server;
     private final Map<RaftPeerId, PeerAddress> byNode = new ConcurrentHashMap<>();
@@ -36,12 +40,12 @@ public final class PeerAddresses {
         this.server = server;
     }
 
-    private static Field field(String name) {
+    private static Field field(String type, String name) {
         try {
-            Field field = PeerProxyMap.class.getDeclaredField(name);
+            Field field = Class.forName(type).getDeclaredField(name);
             field.setAccessible(true);
             return field;
-        } catch (NoSuchFieldException e) {
+        } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot access the connections of this Ratis version", e);
         }
     }
@@ -69,12 +73,34 @@ public final class PeerAddresses {
         connect(member.getId(), address);
     }
 
+    /**
+     * Returns the channels over which Ratis calls a member: one for votes and entries, and one for heartbeats. A
+     * channel connects at its first call. The list is empty if Ratis cannot create them.
+     */
+    public List<ManagedChannel> channels(RaftPeer member) {
+        try {
+            Object client = connections()
+                    .computeIfAbsent(
+                            RaftPeer.newBuilder(member).setAddress(of(member)).build())
+                    .get();
+            return List.of((ManagedChannel) ENTRY_CHANNEL.get(client), (ManagedChannel) HEARTBEAT_CHANNEL.get(client));
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        } catch (IOException e) {
+            // This node is shutting down, or Ratis is replacing the channels.
+            return List.of();
+        }
+    }
+
+    private PeerProxyMap<? extends Closeable> connections() {
+        return ((RaftServerRpcWithProxy<?, ?>) GuardedRpc.unwrap(server.getServerRpc())).getProxies();
+    }
+
     private void connect(RaftPeerId node, String address) {
         if (node.equals(server.getId())) {
             return;
         }
-        PeerProxyMap<? extends Closeable> connections =
-                ((RaftServerRpcWithProxy<?, ?>) GuardedRpc.unwrap(server.getServerRpc())).getProxies();
+        PeerProxyMap<? extends Closeable> connections = connections();
         RaftPeer peer = RaftPeer.newBuilder().setId(node).setAddress(address).build();
         CheckedSupplier<? extends Closeable, IOException> before = connections.computeIfAbsent(peer);
         try {
