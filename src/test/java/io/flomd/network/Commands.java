@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs short-lived programs and waits for them to exit. */
-final class Commands {
+public final class Commands {
     private static final int LIMIT_SECONDS = 20;
 
     private Commands() {}
@@ -15,7 +15,7 @@ final class Commands {
     record Result(int status, String output) {}
 
     /** Runs a program and returns its output. Fails the test if the exit status is not 0. */
-    static String run(List<String> command) {
+    public static String run(List<String> command) {
         Result result = attempt(command);
         if (result.status() != 0) {
             throw new AssertionError(

@@ -24,8 +24,11 @@ public final class PackagedService {
     public static final Path JARS =
             Path.of(System.getProperty("jars", "target")).toAbsolutePath();
 
+    /** Whether the jars under test come from another checkout. */
+    public static final boolean IS_OTHER_BUILD = System.getProperty("jars") != null;
+
     private static final Path JAR = JARS.resolve("flomd.jar");
-    private static final Path FOLDER = Path.of("target", "installed-for-tests").toAbsolutePath();
+    private static final Path FOLDER = JARS.resolve("installed-for-tests");
     private static final Path MADE_OF = FOLDER.resolve("made-of");
 
     private static List<String> options = List.of();
@@ -94,7 +97,7 @@ public final class PackagedService {
                 "JAVA_HOME=" + System.getProperty("java.home"),
                 "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
                 "sh",
-                "src/main/scripts/flomd-archive",
+                JARS.resolve("../src/main/scripts/flomd-archive").toString(),
                 FOLDER.resolve("flomd.jar").toString()));
     }
 

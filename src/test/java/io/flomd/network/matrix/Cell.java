@@ -25,7 +25,7 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
 
     private boolean hasTarget() {
         return switch (fault.target) {
-            case CLIENT -> true;
+            case CLIENT -> fault != Fault.NONE;
             case PROXY -> proxied;
             case ONLY_SERVER -> layout != Layout.THREE_NODES;
             case PERSISTENT_SERVER -> layout == Layout.ONE_NODE;
@@ -44,8 +44,22 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
                 .toList();
     }
 
+    /** Returns the name of a lock that no other client or cell of the deployment uses. */
+    String lock(Client client) {
+        return "/" + String.join("-", route(), word(moment), word(client), "job");
+    }
+
+    /** Returns the cell with the same servers and route in which nothing fails. */
+    Cell control() {
+        return new Cell(layout, proxied, Fault.NONE, Moment.HOLDING);
+    }
+
+    private String route() {
+        return proxied ? "proxy" : "direct";
+    }
+
     String name() {
-        return String.join("/", word(layout), proxied ? "proxy" : "direct", word(fault), word(moment));
+        return String.join("/", word(layout), route(), word(fault), word(moment));
     }
 
     static String word(Enum<?> constant) {

@@ -7,7 +7,10 @@ package io.flomd.network.matrix;
 enum Client {
     FLOM,
     FLOM_LEASE,
+    /** The crontab line with {@code --keep}. */
     CRONTAB,
+    /** The crontab line with {@code --once-per}. */
+    ONCE_PER,
     JAVA,
     SPRING,
     PYTHON,
@@ -28,12 +31,11 @@ enum Client {
         return this == ATTACHED_SPRING || this == ATTACHED_PYTHON || this == ATTACHED_NODE;
     }
 
-    /** Returns the name of the lock that only this kind of client uses. */
-    String lock() {
-        return this == CRONTAB ? "/nightly" : "/" + Cell.word(this) + "-job";
+    boolean isScheduled() {
+        return this == CRONTAB || this == ONCE_PER;
     }
 
     boolean isCommand() {
-        return this == FLOM || this == FLOM_LEASE || this == CRONTAB;
+        return this == FLOM || this == FLOM_LEASE || isScheduled();
     }
 }

@@ -15,10 +15,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The servers, the proxy and the client hosts of one cell. Only the holders use the proxy. Their successors connect
+ * The servers, the proxy and the client hosts of one trial. Only the holders use the proxy. Their successors connect
  * directly, and to another node if there is one.
  */
 final class Deployment implements AutoCloseable {
@@ -27,8 +28,10 @@ final class Deployment implements AutoCloseable {
 
     static final String CLIENT_TOKEN = "client-token-of-the-matrix";
     private static final String OPERATOR_TOKEN = "operator-token-of-the-matrix";
-    private static final String PROXY_ADDRESS = "10.77.0.22";
+    static final String PROXY_ADDRESS = "10.77.0.22";
     private static final String[] SETTINGS = {
+        // The application.yml in the working directory may have settings that the build under test refuses.
+        "--spring.config.location=classpath:/application.yml",
         "--server.address=0.0.0.0",
         "--flom.admin.token-directory=",
         "--flom.admin.client-token=" + CLIENT_TOKEN,
@@ -43,7 +46,7 @@ final class Deployment implements AutoCloseable {
     final String holderNode;
 
     private final Host proxyHost;
-    private final Cell cell;
+    private final Fault fault;
     private final Path folder;
     private final Optional<SmallDisk> disk;
 
@@ -55,15 +58,15 @@ final class Deployment implements AutoCloseable {
 
     private int termBeforeFault;
 
-    Deployment(Cell cell, Path folder, Programs programs) throws IOException {
-        this.cell = cell;
+    Deployment(Layout layout, Fault fault, Path folder, Programs programs) throws IOException {
+        this.fault = fault;
         this.folder = folder;
         Path servers = Files.createDirectory(folder.resolve("servers"));
-        disk = cell.fault() == Fault.DISK_FILLS ? Optional.of(new SmallDisk(servers)) : Optional.empty();
+        disk = fault == Fault.DISK_FILLS ? Optional.of(new SmallDisk(servers)) : Optional.empty();
         try {
             nodes = new ClusterNodes(
                     servers,
-                    cell.layout(),
+                    layout,
                     List.of(
                             "LD_PRELOAD=" + programs.hangingDisk(),
                             "HANGING_DISK=" + hangingDiskLink(),
@@ -78,15 +81,15 @@ final class Deployment implements AutoCloseable {
         holderHost = nodes.addHost("holders", "10.77.0.20");
         successorHost = nodes.addHost("next", "10.77.0.21");
         proxyHost = nodes.addHost("proxy", PROXY_ADDRESS);
-        if (cell.layout() == Layout.THREE_NODES) {
+        if (layout == Layout.THREE_NODES) {
             leader = nodes.leader();
-            Fault.Target target = cell.fault().target;
+            Fault.Target target = fault.target;
             holderNode = target == Fault.Target.LEADER || target == Fault.Target.CLIENT_PORT
                     ? leader
                     : nodes.others(leader).get(0);
             // Successors stay clear of a firewall, because the server would take them for clients that were cut off.
             otherNodes = nodes.others(holderNode).stream()
-                    .sorted(Comparator.comparing(node -> cell.fault().isFirewall() && node.equals(leader)))
+                    .sorted(Comparator.comparing(node -> fault.isFirewall() && node.equals(leader)))
                     .toList();
         } else {
             holderNode = nodes.names().get(0);
@@ -95,9 +98,13 @@ final class Deployment implements AutoCloseable {
         }
     }
 
+    boolean hasPlannedLeader() {
+        return otherNodes.isEmpty() || nodes.leader().equals(leader);
+    }
+
     /** Undoes an election during the start of the clients, after which the fault would strike the wrong node. */
     void restoreLeader() {
-        if (otherNodes.isEmpty() || nodes.leader().equals(leader)) {
+        if (hasPlannedLeader()) {
             return;
         }
         await(leader + " to lead again").atMost(Job.START_LIMIT).until(() -> {
@@ -117,15 +124,15 @@ final class Deployment implements AutoCloseable {
 
     /** Returns how many more elections the cluster has held than its fault needs. */
     int extraElections() {
-        int needed = cell.fault().target == Fault.Target.LEADER ? 1 : 0;
+        int needed = fault.target == Fault.Target.LEADER ? 1 : 0;
         return countsElections() ? Math.max(0, nodes.term(otherNodes.get(0)) - termBeforeFault - needed) : 0;
     }
 
     /** An election prolongs leases. No job waits for a lease to end after a fault of another node. */
     private boolean countsElections() {
         return !otherNodes.isEmpty()
-                && cell.fault().target != Fault.Target.OTHER_NODE
-                && cell.fault().target != Fault.Target.ALL_NODES;
+                && fault.target != Fault.Target.OTHER_NODE
+                && fault.target != Fault.Target.ALL_NODES;
     }
 
     /** Waits until the nodes have stopped their heartbeats, which can hide a fault from them. */
@@ -155,16 +162,13 @@ final class Deployment implements AutoCloseable {
         nodes.install(holderNode, List.of("-jar", PackagedService.jar().toString()), SETTINGS);
     }
 
-    List<String> holderServers() {
-        return cell.proxied() ? List.of(PROXY_ADDRESS) : allServers();
-    }
-
     List<String> successorServers() {
         List<String> all = allServers();
         return all.size() == 1 ? all : all.subList(1, all.size());
     }
 
-    private List<String> allServers() {
+    /** Returns the addresses of the servers, beginning with that of the holders' node. */
+    List<String> allServers() {
         return Stream.concat(Stream.of(holderNode), otherNodes.stream())
                 .map(nodes::address)
                 .toList();
@@ -226,6 +230,11 @@ final class Deployment implements AutoCloseable {
     void resume() throws IOException {
         holderHost.signalAll("CONT");
         Files.deleteIfExists(hangingDiskLink());
+    }
+
+    /** Returns what the servers have logged since their last start. */
+    String logs() {
+        return nodes.names().stream().map(nodes::log).collect(Collectors.joining("\n"));
     }
 
     @Override

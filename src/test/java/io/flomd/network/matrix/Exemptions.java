@@ -28,7 +28,7 @@ final class Exemptions {
     }
 
     /** Whether the server forgets its holders and its keep times, so that a scheduled job may also run again. */
-    private static boolean losesTable(Cell cell) {
+    static boolean losesTable(Cell cell) {
         return cell.fault() == Fault.SERVER_CRASHES && cell.layout() == Layout.IN_MEMORY;
     }
 

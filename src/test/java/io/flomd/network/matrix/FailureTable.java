@@ -68,6 +68,7 @@ final class FailureTable {
             return new Row("An application exits while its server is stopped.", "any", KEEPS, RESTART_GRACE);
         }
         return switch (cell.fault()) {
+            case NONE -> Row.keeping("Nothing fails.", "any");
             case CLIENT_KILLED -> clientKilled(cell, client);
             case CLIENT_FROZEN -> clientFrozen(cell, client);
             case CLIENT_UNPLUGGED, CLIENT_MUTED ->

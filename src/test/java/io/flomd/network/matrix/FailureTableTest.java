@@ -19,10 +19,20 @@ class FailureTableTest {
                 .skip(2)
                 .toList();
         List<String> derived = Cell.all().stream()
-                .flatMap(cell -> cell.clients().stream().map(client -> FailureTable.line(cell, client)))
+                .flatMap(cell -> cell.clients().stream()
+                        .filter(client -> client != Client.ONCE_PER)
+                        .map(client -> FailureTable.line(cell, client)))
                 .distinct()
                 .toList();
         assertThat(documented).containsExactlyInAnyOrderElementsOf(derived);
+    }
+
+    @Test
+    void manualHasTheTimesOfScheduledJobs() {
+        assertThat(Path.of("src/docs/guarantees.md"))
+                .content(StandardCharsets.UTF_8)
+                .contains("| stops within %d s | is recorded as lost within %d s |"
+                        .formatted(Timers.RUN_SILENT_STOP / 1_000, Timers.RUN_LEASE / 1_000));
     }
 
     @Test

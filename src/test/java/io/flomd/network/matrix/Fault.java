@@ -6,6 +6,8 @@ import java.util.List;
 
 /** The faults of the matrix. A muted host still receives packets, but its own do not reach the other servers. */
 enum Fault {
+    /** Nothing fails. This is the control for a comparison with another build. */
+    NONE(Target.CLIENT),
     CLIENT_KILLED(Target.CLIENT),
     CLIENT_FROZEN(Target.CLIENT),
     CLIENT_UNPLUGGED(Target.CLIENT),
@@ -81,7 +83,11 @@ enum Fault {
 
     /** Whether the outage must be short enough for a lease without a promise. */
     boolean isShortOutage() {
-        return this == SERVER_CRASHES || this == RESTART || this == DISK_PAUSES;
+        return restartsAtOnce() || this == DISK_PAUSES;
+    }
+
+    boolean restartsAtOnce() {
+        return this == SERVER_CRASHES || this == RESTART;
     }
 
     boolean isFirewall() {
@@ -107,6 +113,7 @@ enum Fault {
         ClusterNodes nodes = site.nodes;
         String node = site.holderNode;
         switch (this) {
+            case NONE -> {}
             case CLIENT_KILLED -> {
                 // The processes are suspended first, so that none of them can react to the death of another.
                 site.holderHost.signalAll("STOP");

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,15 +36,12 @@ class HealthyJobsIT {
     void startJobsOnFollower(@TempDir Path folder) throws IOException {
         SystemRequirements.requireNamespaces("ip", "bridge", "sysctl", "curl", "gcc", "python3", "node");
         Programs programs = new Programs(Files.createDirectory(folder.resolve("programs")));
-        site = new Deployment(
-                new Cell(ClusterNodes.Layout.THREE_NODES, false, Fault.LEADER_DISK_HANGS, Moment.HOLDING),
-                folder,
-                programs);
+        site = new Deployment(ClusterNodes.Layout.THREE_NODES, Fault.LEADER_DISK_HANGS, folder, programs);
         nodes = site.nodes;
         for (Client client : Client.values()) {
             jobs.add(new Job(
                     site.holderHost,
-                    programs.command(client, site.holderServers()),
+                    programs.command(client, site.allServers(), "/" + Cell.word(client)),
                     folder.resolve(Cell.word(client))));
         }
         jobs.forEach(Job::start);
@@ -76,6 +72,9 @@ class HealthyJobsIT {
             nodes.reconnect(paused);
             watchJobs(Duration.ofMillis(8_000 + random.nextInt(8_000)));
         }
+        assertThat(pauses)
+                .as("pauses, which must have struck each of the three hosts")
+                .isGreaterThanOrEqualTo(3);
         finishJobs();
     }
 
@@ -168,8 +167,6 @@ class HealthyJobsIT {
     }
 
     private String output() {
-        return Stream.concat(
-                        jobs.stream().map(Job::output), nodes.names().stream().map(nodes::log))
-                .collect(Collectors.joining("\n"));
+        return jobs.stream().map(Job::output).collect(Collectors.joining("\n")) + "\n" + site.logs();
     }
 }

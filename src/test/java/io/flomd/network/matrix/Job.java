@@ -30,6 +30,7 @@ final class Job {
     private final Path file;
     private final String[] command;
     private RunningProcess process;
+    private CompletableFuture<Long> exitMillis = new CompletableFuture<>();
     private long launchedMillis;
     private int earlierAttempts;
     private String firstOutput = "";
@@ -44,15 +45,20 @@ final class Job {
     void start() {
         launchedMillis = System.currentTimeMillis();
         if (!gate().toFile().delete()) {
-            process = host.start(command);
+            launch();
         }
     }
 
     /** Starts the Spring application, which then waits for {@link #start}. */
     void bootApplication() throws IOException {
         Files.createFile(gate());
-        process = host.start(command);
+        launch();
         process.await("that it has booted", START_LIMIT, "booted"::equals);
+    }
+
+    private void launch() {
+        process = host.start(command);
+        exitMillis = process.process().onExit().thenApply(ended -> System.currentTimeMillis());
     }
 
     private Path gate() {
@@ -83,8 +89,16 @@ final class Job {
         return file.toFile().length() > 0;
     }
 
+    boolean wasLaunched() {
+        return process != null;
+    }
+
+    boolean isRunning() {
+        return wasLaunched() && !hasExited();
+    }
+
     boolean hasExited() {
-        return !process.isAlive();
+        return exitMillis.isDone();
     }
 
     /** Waits until the job runs, and returns its fencing token. */
@@ -108,14 +122,9 @@ final class Job {
         return new Trace(steps, text.endsWith("done\n"), status, earlierAttempts);
     }
 
-    /** Returns when the client's running process will exit, in epoch milliseconds. */
-    CompletableFuture<Long> exitMillis() {
-        return process.process().onExit().thenApply(ended -> System.currentTimeMillis());
-    }
-
-    /** Returns what the client's current process has printed. */
-    String message() {
-        return process.text();
+    /** Returns the result of the client's current process. */
+    Call call() {
+        return new Call(trace(), wasLaunched() ? process.text() : "", exitMillis.getNow(Long.MAX_VALUE));
     }
 
     /** Returns what the client has printed, to explain a failure. */

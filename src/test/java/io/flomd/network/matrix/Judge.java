@@ -33,7 +33,7 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
 
     /** Judges a holder whose successor waits for the lock. */
     Set<Violation> queued(Trace holder, Trace next) {
-        Set<Violation> found = common(holder, next);
+        Set<Violation> found = holder(holder, next);
         // During a handover, the successor may already hold the lock when the fault strikes, and share a holder's fate.
         boolean mayLoseLock = moment.isHandover()
                 && !promise.mustSurvive()
@@ -66,7 +66,7 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
 
     /** Judges two hosts that run a crontab line in the same period. */
     Set<Violation> scheduled(Trace holder, Trace next, boolean mayRunAgain) {
-        Set<Violation> found = common(holder, next);
+        Set<Violation> found = holder(holder, next);
         if (holder.ran() && next.ran() && !mayRunAgain) {
             found.add(Violation.RAN_TWICE);
         }
@@ -80,7 +80,8 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
         return found;
     }
 
-    private Set<Violation> common(Trace holder, Trace next) {
+    /** Judges the holder by the rules that apply to every kind of client. */
+    Set<Violation> holder(Trace holder, Trace next) {
         Set<Violation> found = EnumSet.noneOf(Violation.class);
         if (!holder.ran()) {
             return found;

@@ -54,7 +54,7 @@ class JudgeTest {
     @Test
     void requiresUnaffectedHolderToSucceedAndHandOver() {
         assertThat(KEEPING.queued(completed(-1L, 60_000L), completed(60_010L))).isEmpty();
-        assertThat(KEEPING.queued(lostAt(10), Trace.ABSENT))
+        assertThat(KEEPING.queued(lostAt(10), new Trace(List.of(), false, OptionalInt.empty(), 0)))
                 .containsExactly(Violation.NEVER_RESUMED, Violation.LOST_LOCK);
     }
 

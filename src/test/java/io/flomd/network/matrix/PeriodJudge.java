@@ -15,37 +15,31 @@ record PeriodJudge(NavigableSet<Long> grants) {
     /** No server could serve if none granted a lock for this long. */
     static final long MIN_OUTAGE_MILLIS = 1_000;
 
-    /** What the job of one host did, what its flom printed, and when that flom exited. */
-    record Call(Trace job, String message, long exited) {
-        boolean reportedFailure() {
-            return !job.reportedSuccess() && !message.isBlank();
-        }
-    }
-
     /** @param repeatsFailures whether the line asks another host to run the job again after a failure */
     Set<Violation> judge(List<Call> calls, boolean repeatsFailures) {
         Set<Violation> found = EnumSet.noneOf(Violation.class);
         List<Call> runs = calls.stream()
-                .filter(call -> call.job.ran())
-                .sorted(Comparator.comparingLong(call -> call.job.first()))
+                .filter(call -> call.job().ran())
+                .sorted(Comparator.comparingLong(call -> call.job().first()))
                 .toList();
         for (int run = 1; run < runs.size(); run++) {
             Call earlier = runs.get(run - 1);
             if (!repeatsFailures || !earlier.reportedFailure()) {
                 found.add(Violation.RAN_TWICE);
             }
-            if (Judge.overlap(earlier.job, runs.get(run).job) > 0) {
+            if (Judge.overlap(earlier.job(), runs.get(run).job()) > 0) {
                 found.add(Violation.OVERLAP);
             }
         }
-        if (runs.stream().anyMatch(run -> run.job.reportedSuccess() && !run.job.done())) {
+        if (runs.stream()
+                .anyMatch(run -> run.job().reportedSuccess() && !run.job().done())) {
             found.add(Violation.FALSE_SUCCESS);
         }
-        if (runs.stream().noneMatch(run -> run.job.done())) {
+        if (runs.stream().noneMatch(run -> run.job().done())) {
             List<Call> reports = calls.stream().filter(Call::reportedFailure).toList();
             if (reports.isEmpty()) {
                 found.add(Violation.SKIPPED_SILENTLY);
-            } else if (!reports.stream().allMatch(report -> isOutage(report.exited))) {
+            } else if (!reports.stream().allMatch(report -> isOutage(report.exited()))) {
                 found.add(Violation.SKIPPED);
             }
         }

@@ -2,7 +2,6 @@ package io.flomd.network.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.network.matrix.PeriodJudge.Call;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeSet;

@@ -2,12 +2,16 @@ package io.flomd.network.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.network.Commands;
 import io.flomd.network.Jvm;
 import io.flomd.network.PackagedService;
 import io.flomd.network.RunningProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Compiles the programs of the matrix against the jars under test, and builds their command lines. */
 final class Programs {
+    private static final String JAVA_HOME = "JAVA_HOME=" + System.getProperty("java.home");
     private static final Path SOURCES = Path.of("src/clients/tests/programs");
     private static final Pattern CRONTAB_LINE =
             Pattern.compile("(?m)^0 3 \\* \\* \\* +flom (.+ --keep=.+) -- nightly$");
@@ -26,7 +31,13 @@ final class Programs {
 
     private final Path folder;
     private final String classPath;
-    final String crontabOptions;
+    private final String crontabOptions;
+    private final String python;
+    private final boolean hasOncePer;
+
+    /** The day begins twelve hours away, so that all calls belong to one period. */
+    private final String period =
+            "day@" + LocalTime.now(ZoneOffset.UTC).plusHours(12).truncatedTo(ChronoUnit.HOURS);
 
     Programs(Path folder) throws IOException {
         this.folder = folder;
@@ -45,7 +56,7 @@ final class Programs {
                     .map(Path::toString)
                     .collect(Collectors.joining(":"));
         }
-        compile(
+        run(
                 Jvm.program() + "c",
                 "-J-XX:TieredStopAtLevel=1",
                 "-proc:none",
@@ -55,7 +66,7 @@ final class Programs {
                 folder.toString(),
                 source("Worker.java"),
                 source("SpringWorker.java"));
-        compile(
+        run(
                 Path.of(Jvm.program()).resolveSibling("jar").toString(),
                 "cf",
                 workers.toString(),
@@ -63,7 +74,36 @@ final class Programs {
                 folder.toString(),
                 ".");
         archiveClasses();
-        compile("gcc", "-shared", "-fPIC", "-o", hangingDisk().toString(), "src/test/c/hanging-disk.c");
+        run("gcc", "-shared", "-fPIC", "-o", hangingDisk().toString(), "src/test/c/hanging-disk.c");
+        installCommand();
+        // A version manager's wrapper would take longer to start than the interpreter.
+        python = run("python3", "-c", "import sys; print(sys.executable)").strip();
+        hasOncePer = !PackagedService.IS_OTHER_BUILD
+                || run(Jvm.program(), "-jar", commandJar().toString(), "--help").contains("--once-per");
+    }
+
+    /** Gives the command a class archive, as its Debian package does. */
+    private void installCommand() throws IOException {
+        Files.copy(built("flom.jar"), commandJar());
+        run(
+                "env",
+                JAVA_HOME,
+                built("../src/main/scripts/flom-archive").toString(),
+                commandJar().toString());
+    }
+
+    private Path commandJar() {
+        return folder.resolve("flom.jar");
+    }
+
+    /** Whether the build under test has this client. */
+    boolean has(Client client) {
+        return client != Client.ONCE_PER || hasOncePer;
+    }
+
+    /** Returns the options of the manual's crontab line with a keep time. */
+    String crontabOptions(String lock) {
+        return crontabOptions.replaceFirst("-r \\S+", "-r " + lock);
     }
 
     /** Records the classes of an application that finds no server, which shortens the starts in every cell. */
@@ -83,10 +123,9 @@ final class Programs {
         return command;
     }
 
-    private static void compile(String... command) {
-        try (RunningProcess compiler = RunningProcess.start(command[0], List.of(command))) {
-            assertThat(compiler.awaitEnd(Job.START_LIMIT)).as(compiler::text).isZero();
-        }
+    /** Runs a program that must succeed, and returns its output. */
+    private static String run(String... command) {
+        return Commands.run(List.of(command));
     }
 
     /** Returns the shared library that lets a server's disk hang. */
@@ -95,24 +134,24 @@ final class Programs {
     }
 
     /** Returns the command with which a client runs a job under its lock. {@link Job} appends the last argument. */
-    List<String> command(Client client, List<String> servers) {
-        List<String> command = new ArrayList<>(List.of("env", "-i", "PATH=" + System.getenv("PATH")));
+    List<String> command(Client client, List<String> servers, String lock) {
+        List<String> command = new ArrayList<>(List.of("env", "-i", "TZ=UTC", "PATH=" + System.getenv("PATH")));
         if (client.attachesLease()) {
             command.add("FLOM_CLIENT_CRASHDETECTION=true");
         }
-        command.addAll(program(client, servers));
+        command.addAll(program(client, servers, lock));
         return command;
     }
 
-    private List<String> program(Client client, List<String> servers) {
-        String lock = client.lock();
+    private List<String> program(Client client, List<String> servers, String lock) {
         return switch (client) {
             case FLOM -> flom(servers, "-r " + lock);
             case FLOM_LEASE -> flom(servers, "--lease -r " + lock);
-            case CRONTAB -> flom(servers, crontabOptions);
+            case CRONTAB -> flom(servers, crontabOptions(lock));
+            case ONCE_PER -> flom(servers, "-r " + lock + " --once-per=" + period);
             case JAVA -> java(servers, "Worker", lock);
             case SPRING, ATTACHED_SPRING -> java(servers, "SpringWorker", lock);
-            case PYTHON, ATTACHED_PYTHON -> overHttp(servers, "python3", "worker.py", lock);
+            case PYTHON, ATTACHED_PYTHON -> overHttp(servers, python, "worker.py", lock);
             case NODE, ATTACHED_NODE -> overHttp(servers, "node", "worker.mjs", lock);
         };
     }
@@ -123,8 +162,7 @@ final class Programs {
     }
 
     List<String> flom(List<String> servers, String options, String... job) {
-        List<String> command = new ArrayList<>(
-                List.of("env", "FLOM_JAR=" + built("flom.jar"), "JAVA_HOME=" + System.getProperty("java.home")));
+        List<String> command = new ArrayList<>(List.of("env", "FLOM_JAR=" + commandJar(), JAVA_HOME));
         command.add(built("../src/main/scripts/flom").toString());
         command.addAll(List.of("-a", String.join(",", servers)));
         command.addAll(List.of(options.split(" ", -1)));
@@ -139,13 +177,13 @@ final class Programs {
         return command;
     }
 
-    private static List<String> overHttp(List<String> servers, String interpreter, String program, String lock) {
+    private List<String> overHttp(List<String> servers, String interpreter, String program, String lock) {
         String urls =
                 servers.stream().map(server -> "http://" + server + ":8080").collect(Collectors.joining(","));
         return List.of(
                 "env",
                 "PYTHONPATH=src/clients/python/src",
-                "PYTHONDONTWRITEBYTECODE=1",
+                "PYTHONPYCACHEPREFIX=" + folder.resolve("pycache"),
                 "FLOM_URL=" + urls,
                 "FLOM_TOKEN=" + Deployment.CLIENT_TOKEN,
                 interpreter,

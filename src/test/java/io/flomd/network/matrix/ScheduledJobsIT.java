@@ -5,10 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.network.ClusterNodes;
 import io.flomd.network.Host;
-import io.flomd.network.matrix.PeriodJudge.Call;
+import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,21 +16,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three hosts run the crontab line with {@code --keep} and its {@code --keep-if} form against three nodes under random
- * faults. Each period has its own lock, because a real period is far longer than a lease and these are not.
- */
+/** Checks that a crontab line with {@code --keep} runs its job once in each period, although several hosts call it. */
+@MostlyWaits
 @Tag("system")
 class ScheduledJobsIT {
     private static final int PERIODS = Boolean.getBoolean("full") ? 200 : 8;
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final int FAULT_PERIODS = 8;
+    private static final int MINUTES = Integer.getInteger("minutes", 2);
+    private static final int BUSY = 98;
+
+    /** The time by which each host's clock is behind that of the previous host. */
+    private static final long SKEW_MILLIS = 500;
 
     /** Like the 40 minutes of the manual's line, this wait outlasts the replacement of a leader. */
     private static final String KEEP_IF = " --keep-if=success -o " + Timers.LEADER_REPLACED + "ms";
@@ -39,25 +42,55 @@ class ScheduledJobsIT {
     /** A job of one second, which writes its steps as {@link Job} describes. */
     private static final String JOB = "exec >>$0; date '+%s%3N 0'; sleep 1; date '+%s%3N 0'; echo done";
 
+    private static Programs programs;
+
     private final long seed = Long.getLong("seed", System.currentTimeMillis());
     private final Random random = new Random(seed);
 
     /** The calls of all hosts in one period. */
-    private record Period(String lock, boolean repeatsFailures, List<StartedCall> calls) {}
+    private record Period(String lock, boolean repeatsFailures, List<Job> calls) {}
 
-    private record StartedCall(Job job, CompletableFuture<Long> exited) {
-        Call awaitEnd() {
-            await().atMost(Job.START_LIMIT).pollDelay(Duration.ZERO).until(exited::isDone);
-            return new Call(job.trace(), job.message(), exited.join());
+    @BeforeAll
+    static void compilePrograms(@TempDir Path folder) throws IOException {
+        SystemRequirements.requireNamespaces("ip", "bridge", "sysctl", "curl", "gcc", "python3");
+        programs = new Programs(folder);
+    }
+
+    /** Five hosts use one lock in consecutive minutes. Each job has ended before the slowest host calls it. */
+    @Test
+    @Tag("release")
+    void jobRunsOncePerMinuteAcrossHostsWithSkewedClocks(@TempDir Path folder) throws IOException {
+        try (Deployment site = new Deployment(ClusterNodes.Layout.IN_MEMORY, Fault.NONE, folder, programs)) {
+            List<Host> hosts = IntStream.range(30, 35)
+                    .mapToObj(number -> site.nodes.addHost("host" + number, "10.77.0." + number))
+                    .toList();
+            List<String> line = programs.flom(site.allServers(), "-r /minutely -o 0 --keep=50s", "sh", "-c", JOB);
+            long began = System.currentTimeMillis();
+            for (int minute = 0; minute < MINUTES; minute++) {
+                List<Job> calls = new ArrayList<>();
+                for (Host host : hosts) {
+                    Pause.until(began + minute * 60_000L + calls.size() * SKEW_MILLIS);
+                    Job job = new Job(host, line, folder.resolve(minute + "-" + host.name()));
+                    job.start();
+                    calls.add(job);
+                }
+                List<Call> ended = calls.stream().map(ScheduledJobsIT::awaitEnd).toList();
+                assertThat(ended)
+                        .as("the calls in minute %d", minute)
+                        .allMatch(call -> call.exitedWith(call.job().ran() ? 0 : BUSY))
+                        .filteredOn(call -> call.job().ran())
+                        .hasSize(1);
+            }
         }
     }
 
+    /**
+     * Three hosts run the line and its {@code --keep-if} form against three nodes under random faults. Each period has
+     * its own lock, because a real period is far longer than a lease and these are not.
+     */
     @Test
     void eachPeriodHasOneSuccessfulRunWhileAnyServerCanServe(@TempDir Path folder) throws IOException {
-        SystemRequirements.requireNamespaces("ip", "bridge", "sysctl", "curl", "gcc");
-        Programs programs = new Programs(Files.createDirectory(folder.resolve("programs")));
-        Cell cell = new Cell(ClusterNodes.Layout.THREE_NODES, false, Fault.LEADER_KILLED, Moment.RELEASE);
-        try (Deployment site = new Deployment(cell, folder, programs);
+        try (Deployment site = new Deployment(ClusterNodes.Layout.THREE_NODES, Fault.LEADER_KILLED, folder, programs);
                 ServiceProbe probe = new ServiceProbe(site.nodes)) {
             probe.awaitGrant();
             List<Host> hosts = List.of(site.holderHost, site.successorHost, site.nodes.addHost("third", "10.77.0.23"));
@@ -66,7 +99,7 @@ class ScheduledJobsIT {
             for (int period = 0; period < PERIODS; period++) {
                 long end = System.nanoTime() + PERIOD.toNanos();
                 for (String form : List.of("", KEEP_IF)) {
-                    periods.add(start(programs, site, hosts, folder.resolve("job" + periods.size()), form));
+                    periods.add(start(site, hosts, folder.resolve("job" + periods.size()), form));
                 }
                 if (period % FAULT_PERIODS == 1) {
                     awaitMoment(end - random.nextLong(PERIOD.toNanos()));
@@ -76,26 +109,30 @@ class ScheduledJobsIT {
                 }
                 awaitMoment(end);
             }
-            periods.forEach(period -> period.calls.forEach(StartedCall::awaitEnd));
+            periods.forEach(period -> period.calls.forEach(ScheduledJobsIT::awaitEnd));
             judge(periods, new PeriodJudge(probe.awaitGrant()));
         }
+    }
+
+    private static Call awaitEnd(Job job) {
+        await().atMost(Job.START_LIMIT).pollDelay(Duration.ZERO).until(job::hasExited);
+        return job.call();
     }
 
     private static void awaitMoment(long nanos) {
         await().pollInterval(Duration.ofMillis(10)).until(() -> System.nanoTime() - nanos >= 0);
     }
 
-    private Period start(Programs programs, Deployment site, List<Host> hosts, Path file, String form)
-            throws IOException {
-        String options = programs.crontabOptions.replaceFirst("-r \\S+", "-r /" + file.getFileName()) + form;
-        List<StartedCall> calls = new ArrayList<>();
+    private Period start(Deployment site, List<Host> hosts, Path file, String form) throws IOException {
+        String options = programs.crontabOptions("/" + file.getFileName()) + form;
+        List<Job> calls = new ArrayList<>();
         for (Host host : hosts) {
-            List<String> servers = new ArrayList<>(site.holderServers());
+            List<String> servers = new ArrayList<>(site.allServers());
             Collections.shuffle(servers, random);
             Job job =
                     new Job(host, programs.flom(servers, options, "sh", "-c", JOB), Path.of(file + "-" + host.name()));
             job.start();
-            calls.add(new StartedCall(job, job.exitMillis()));
+            calls.add(job);
         }
         return new Period("/" + file.getFileName(), !form.isEmpty(), calls);
     }
@@ -123,7 +160,8 @@ class ScheduledJobsIT {
         Map<Integer, Integer> periodsByRuns = new TreeMap<>();
         SoftAssertions softly = new SoftAssertions();
         for (Period period : periods) {
-            List<Call> calls = period.calls.stream().map(StartedCall::awaitEnd).toList();
+            List<Call> calls =
+                    period.calls.stream().map(ScheduledJobsIT::awaitEnd).toList();
             periodsByRuns.merge(
                     (int) calls.stream().filter(call -> call.job().done()).count(), 1, Integer::sum);
             if (calls.stream().noneMatch(call -> call.job().done())) {

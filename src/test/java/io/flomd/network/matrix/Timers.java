@@ -22,6 +22,14 @@ final class Timers {
     /** The session timeout of a connection, and the default TTL in every client. */
     static final long SESSION = 30_000;
 
+    static final long HEARTBEAT = SESSION / 3;
+
+    /** The default TTL of {@code flom --once-per}. */
+    static final long RUN_LEASE = 120_000;
+
+    /** A run that hears nothing gets TERM after 80% of its TTL. */
+    static final long RUN_SILENT_STOP = RUN_LEASE * 4 / 5 + KILL_AFTER;
+
     /** How long a client waits for a silent node before it tries the next one. */
     private static final long NODE_TIMEOUT = ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", 28_015))
             .nodeTimeout()
@@ -34,7 +42,7 @@ final class Timers {
     static final long SILENT_STOP = SESSION - 1_000;
 
     /** The outage that every lease survives. A client renews after a third of the TTL, and gives up after 80%. */
-    static final long BRIDGED_OUTAGE = SESSION * 4 / 5 - SESSION / 3;
+    static final long BRIDGED_OUTAGE = SESSION * 4 / 5 - HEARTBEAT;
 
     /** The time in which the server notices a vanished client. */
     static final long KEEPALIVE = 1_000 * (keepalive("time") + keepalive("intvl") * keepalive("probes"));

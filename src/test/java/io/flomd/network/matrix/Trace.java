@@ -13,9 +13,6 @@ import java.util.OptionalInt;
  * @param earlierAttempts how often the client had exited without running the job, and was started again
  */
 record Trace(List<Long> steps, boolean done, OptionalInt status, int earlierAttempts) {
-    /** The trace of a client that was never started. */
-    static final Trace ABSENT = new Trace(List.of(), false, OptionalInt.empty(), 0);
-
     /** Whether the client has ever exited without running its job. */
     boolean gaveUp() {
         return earlierAttempts > 0 || (!ran() && status.isPresent());

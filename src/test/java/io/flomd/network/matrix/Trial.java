@@ -1,267 +1,214 @@
 package io.flomd.network.matrix;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import io.flomd.network.Host;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** One run of a cell. It lines up a holder and a successor for each client, causes the fault and watches the jobs. */
+/** One run of a plan. It deploys the servers, lines up the jobs of each cell, causes the fault and watches the jobs. */
 final class Trial {
-    /** How long a holder must keep its lock. This outlasts a lease and the locks of a lost node. */
-    private static final long KEEP_MILLIS = Timers.NODE_FAILURE + Judge.SLACK_MILLIS;
+    /** The fault strikes within this time after a handover has begun. */
+    private static final int HANDOVER_WINDOW_MILLIS = 200;
 
-    /** How long a frozen holder must keep its lock. */
-    private static final long FROZEN_KEEP_MILLIS = Timers.KEEPALIVE + 2 * Judge.SLACK_MILLIS;
-
-    /** How often another host tries the crontab line, which must not run again. */
-    private static final Duration CRONTAB_INTERVAL = Duration.ofSeconds(10);
-
-    private final Map<Client, Job> holders = new EnumMap<>(Client.class);
-    private final Map<Client, Job> successors = new EnumMap<>(Client.class);
-    private final List<Client> queueing;
-    private final Cell cell;
-    private final Deployment site;
+    private final List<Lineup> lineups = new ArrayList<>();
+    private final List<Contest> contests = new ArrayList<>();
+    private final Plan plan;
+    private final Fault fault;
+    private final String options;
+    private final Random random;
     private final Programs programs;
-    private final Path folder;
+    private final Cores cores;
+    private Deployment site;
     private long struck;
     private long stopFrom;
     private long nextFrom;
     private boolean isServing = true;
-    private int extraElections;
 
-    Trial(Cell cell, Deployment site, Programs programs, Path folder) {
-        this.cell = cell;
-        this.site = site;
+    Trial(Plan plan, long seed, Programs programs, Cores cores) {
+        this.plan = plan;
         this.programs = programs;
-        this.folder = folder;
-        queueing = cell.clients().stream()
-                .filter(client -> client != Client.CRONTAB)
-                .toList();
+        this.cores = cores;
+        fault = plan.fault();
+        options = "'-Dmatrix=" + plan.selection() + "' -Dseed=" + seed;
+        random = new Random(options.hashCode());
     }
 
-    /** Starts the clients and brings them to the cell's moment. */
-    void lineUp() throws IOException {
-        if (cell.proxied()) {
-            site.startProxy();
-        }
-        if (cell.moment() == Moment.STARTING) {
-            prepareNewJobs();
-        } else {
-            fillQueues();
-        }
-    }
-
-    /** Prepares one short job for each client, and the crontab line on a second host. */
-    private void prepareNewJobs() throws IOException {
-        holders.put(Client.CRONTAB, job(Client.CRONTAB, site.holderHost, site.holderServers()));
-        for (Client client : cell.clients()) {
-            successors.put(client, job(client, site.successorHost, site.holderServers()));
-        }
-        jobs().forEach(Job::finish);
-        successors.get(Client.SPRING).bootApplication();
-        site.restoreLeader();
-        if (!cell.fault().isOutage()) {
-            site.awaitIdle();
-        }
-        site.markTerm();
-    }
-
-    private void fillQueues() throws IOException {
-        List<Job> previous = new ArrayList<>();
-        if (cell.moment() == Moment.GRANT) {
-            String locks =
-                    queueing.stream().map(client -> "-r " + client.lock()).collect(Collectors.joining(" "));
-            previous.add(new Job(
-                    site.successorHost, programs.flom(site.successorServers(), locks), folder.resolve("previous")));
-            previous.forEach(Job::start);
-            awaitRequests(1);
-        }
-        for (Client client : cell.clients()) {
-            holders.put(client, job(client, site.holderHost, site.holderServers()));
-        }
-        holders.values().forEach(Job::start);
-        holders.forEach((client, holder) -> {
-            if (previous.isEmpty() || client == Client.CRONTAB) {
-                holder.awaitToken();
+    /** Runs the trial in an empty folder, and returns the verdict of each cell. */
+    Map<Cell, Verdict> run(Path folder) throws IOException {
+        try {
+            cores.admit(() -> setUp(folder));
+            strikeAtRandomTime();
+            if (fault.isOutage() && !fault.restartsAtOnce()) {
+                endOutage();
             }
-        });
-        awaitRequests(previous.size() + 1);
-        for (Client client : cell.clients()) {
-            successors.put(client, job(client, site.successorHost, site.successorServers()));
-        }
-        successors.values().forEach(Job::finish);
-        successors.values().forEach(Job::start);
-        awaitRequests(previous.size() + 2);
-        site.restoreLeader();
-        site.markTerm();
-        (cell.moment() == Moment.RELEASE ? holders.values() : previous).forEach(Job::finish);
-    }
-
-    private Job job(Client client, Host host, List<String> servers) throws IOException {
-        return new Job(host, programs.command(client, servers), folder.resolve(Cell.word(client) + "-" + host.name()));
-    }
-
-    private void awaitRequests(int count) {
-        await().atMost(Job.START_LIMIT).pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
-            List<String> lines = site.nodes.locks(site.holderNode);
-            for (Client client : queueing) {
-                assertThat(lines.stream().filter(line -> line.contains(client.lock())))
-                        .as(() -> lines + "\n" + output())
-                        .hasSize(count);
+            Map<Contest, Timeline> timelines = watch();
+            return lineups.stream()
+                    .collect(Collectors.toMap(lineup -> lineup.cell, lineup -> judge(lineup, timelines)));
+        } catch (IOException | RuntimeException | AssertionError e) {
+            Verdict verdict = untested(e);
+            return plan.cells().stream().collect(Collectors.toMap(cell -> cell, cell -> verdict));
+        } finally {
+            if (site != null) {
+                site.close();
             }
-        });
+        }
     }
 
-    /** Causes the fault. A short outage also ends here, while no other cell takes the CPU to start its processes. */
-    void strike(Random random) throws IOException {
-        Pause.until(System.currentTimeMillis() + random.nextInt(cell.moment().windowMillis));
-        long began = System.currentTimeMillis();
-        cell.fault().strike(site, List.copyOf(holders.values()));
-        // A full disk does no harm until a write fails.
-        struck = cell.fault() == Fault.DISK_FILLS ? System.currentTimeMillis() : began;
+    private void setUp(Path folder) throws IOException {
+        cores.use(() -> site = new Deployment(plan.layout(), fault, folder, programs));
+        for (Cell cell : plan.cells()) {
+            Lineup lineup = new Lineup(cell, site, programs, Files.createTempDirectory(folder, "jobs"));
+            lineups.add(lineup);
+            contests.addAll(lineup.contests);
+            cores.use(lineup::start);
+        }
+    }
+
+    private void strikeAtRandomTime() throws IOException {
+        if (plan.has(Moment.HOLDING)) {
+            Pause.until(System.currentTimeMillis() + random.nextLong(Timers.HEARTBEAT));
+        }
+        long deadline = System.currentTimeMillis() + Job.START_LIMIT.toMillis();
+        while (struck == 0) {
+            if (System.currentTimeMillis() > deadline) {
+                throw new IllegalStateException("The cluster keeps changing its leader.");
+            }
+            site.restoreLeader();
+            if (plan.has(Moment.STARTING) && !fault.isOutage()) {
+                site.awaitIdle();
+            }
+            cores.use(() -> {
+                // The cluster may have held an election while this trial waited for its turn.
+                if (site.hasPlannedLeader()) {
+                    strike();
+                }
+            });
+        }
+    }
+
+    /** Causes the fault. A server that must be back soon also starts here, while it has the cores to itself. */
+    private void strike() throws IOException {
+        site.markTerm();
+        lineups.forEach(Lineup::requireIntact);
+        lineups.forEach(Lineup::beforeFault);
+        Pause.until(System.currentTimeMillis() + random.nextInt(HANDOVER_WINDOW_MILLIS));
+        struck = System.currentTimeMillis();
+        fault.strike(site, contests.stream().map(Contest::holder).toList());
+        if (fault == Fault.DISK_FILLS) {
+            // A full disk does no harm until a write fails.
+            struck = System.currentTimeMillis();
+        }
         stopFrom = struck;
         nextFrom = struck;
-        if (cell.moment() == Moment.STARTING) {
-            jobs().forEach(Job::start);
-        } else if (cell.moment() == Moment.ENDING) {
-            holders.values().forEach(Job::finish);
-        }
-        if (cell.fault().isShortOutage()) {
+        lineups.forEach(Lineup::afterFault);
+        if (fault.restartsAtOnce()) {
             endOutage();
         }
     }
 
     private void endOutage() throws IOException {
-        isServing = new Outage(site).end(cell.fault(), struck);
+        isServing = new Outage(site).end(fault, struck);
         nextFrom = System.currentTimeMillis();
     }
 
-    /** Waits until every promise has been kept or is overdue, and then lets the remaining jobs finish. */
-    void watch() throws IOException {
-        if (cell.fault().isOutage() && !cell.fault().isShortOutage()) {
-            endOutage();
-        }
+    /**
+     * Waits until every promise has been kept or is overdue, and returns the times by which each contest is judged. The
+     * lease of {@code --once-per} is far longer than the others, so the other clients finish first.
+     */
+    private Map<Contest, Timeline> watch() throws IOException {
+        List<Contest> runs = contests.stream()
+                .filter(contest -> contest.client() == Client.ONCE_PER)
+                .toList();
+        List<Contest> others =
+                contests.stream().filter(contest -> !runs.contains(contest)).toList();
         if (!isServing) {
-            return;
+            return contests.stream()
+                    .collect(Collectors.toMap(contest -> contest, contest -> new Timeline(stopFrom, nextFrom, 0)));
         }
-        boolean frozen = cell.fault() == Fault.CLIENT_FROZEN;
-        for (Client client : queueing) {
-            Promise promise = FailureTable.promise(cell, client);
-            long millis = promise.mustSurvive()
-                    ? Math.max(frozen ? FROZEN_KEEP_MILLIS : KEEP_MILLIS, promise.nextMillis() + Judge.SLACK_MILLIS)
-                    : promise.nextMillis() + Judge.SLACK_MILLIS;
-            watchUntil(nextFrom + millis, successors.get(client)::hasStarted);
-        }
-        extraElections = site.extraElections();
+        boolean frozen = fault == Fault.CLIENT_FROZEN;
+        awaitDecisions(frozen ? contests : others);
+        int elections = site.extraElections();
         site.resume();
         if (frozen) {
             stopFrom = System.currentTimeMillis();
         }
-        holders.forEach((client, holder) -> {
-            Promise promise = FailureTable.promise(cell, client);
-            // The slack is doubled, so that a holder that is overdue has time to show it.
+        Timeline ofOthers = new Timeline(stopFrom, nextFrom, elections);
+        finish(others, ofOthers);
+
+        awaitDecisions(runs);
+        Timeline ofRuns = new Timeline(stopFrom, nextFrom, site.extraElections());
+        finish(runs, ofRuns);
+        runs.forEach(run -> run.latecomer().start());
+        awaitEnd(runs);
+        return contests.stream()
+                .collect(Collectors.toMap(contest -> contest, contest -> runs.contains(contest) ? ofRuns : ofOthers));
+    }
+
+    private void awaitDecisions(List<Contest> group) {
+        Timeline timeline = new Timeline(stopFrom, nextFrom, 0);
+        group.forEach(contest -> watchUntil(group, contest.nextDeadline(timeline), contest::isDecided));
+    }
+
+    private static void finish(List<Contest> group, Timeline timeline) {
+        for (Contest contest : group) {
             watchUntil(
-                    stopFrom + (promise.mustSurvive() ? 0 : promise.stopMillis()) + 2 * Judge.SLACK_MILLIS,
-                    holder::hasExited);
-        });
-        holders.values().forEach(Job::finish);
-        repeatCrontabLine(Duration.ZERO);
-        Pause.until(System.currentTimeMillis() + KEEP_MILLIS, () -> {
-            replaceFailedWaiters();
-            return jobs().allMatch(Job::hasExited)
-                    && queueing.stream().map(successors::get).allMatch(Job::hasStarted);
-        });
+                    group,
+                    contest.holderDeadline(timeline),
+                    () -> !contest.holder().isRunning());
+        }
+        group.forEach(Contest::finish);
+        awaitEnd(group);
     }
 
-    private void watchUntil(long deadline, Callable<Boolean> condition) {
+    private static void watchUntil(List<Contest> group, long deadline, BooleanSupplier condition) {
         Pause.until(deadline, () -> {
-            replaceFailedWaiters();
-            repeatCrontabLine(CRONTAB_INTERVAL);
-            return condition.call();
+            group.forEach(Contest::replaceFailedWaiter);
+            group.forEach(Contest::repeatCrontabLine);
+            return condition.getAsBoolean();
         });
     }
 
-    /** The judge counts each waiter that failed. Its replacement shows whether the lock is safe and becomes free. */
-    private void replaceFailedWaiters() {
-        queueing.forEach(client -> successors.get(client).retryAfter(Duration.ofSeconds(1)));
+    private static void awaitEnd(List<Contest> group) {
+        Pause.until(System.currentTimeMillis() + Contest.KEEP_MILLIS, () -> {
+            group.forEach(Contest::replaceFailedWaiter);
+            return group.stream().allMatch(Contest::hasEnded);
+        });
     }
 
-    /** Cron does not repeat a line that failed, so a repetition must not make up for a job that never ran. */
-    private void repeatCrontabLine(Duration interval) {
-        if (holders.get(Client.CRONTAB).hasStarted()) {
-            successors.get(Client.CRONTAB).retryAfter(interval);
+    private Verdict judge(Lineup lineup, Map<Contest, Timeline> timelines) {
+        Set<Violation> ofServer =
+                Judge.outage(fault, isServing ? OptionalLong.of(nextFrom - struck) : OptionalLong.empty());
+        List<String> lines = new ArrayList<>(List.of(options));
+        lines.add("  outage: %d ms; extra elections: %d %s"
+                .formatted(nextFrom - struck, timelines.get(contests.get(0)).extraElections(), ofServer));
+        boolean passed = ofServer.isEmpty();
+        for (Contest contest : lineup.contests) {
+            lines.add(contest.describe(struck, timelines.get(contest)));
+            passed &= contest.violations(timelines.get(contest)).isEmpty();
         }
-    }
-
-    Set<Finding> findings() {
-        Set<Finding> findings = new LinkedHashSet<>();
-        for (Client client : cell.clients()) {
-            violations(client).forEach(violation -> findings.add(new Finding(client, violation)));
+        if (!passed) {
+            lines.add("The fault struck at " + Instant.ofEpochMilli(struck) + ".");
+            lines.add(lineup.output());
+            lines.add(site.logs());
         }
-        return findings;
+        return new Verdict(passed ? Verdict.Kind.PASSED : Verdict.Kind.VIOLATED, String.join("\n", lines));
     }
 
-    /** Judges the return of the only server. */
-    Set<Violation> serverViolations() {
-        return Judge.outage(cell.fault(), isServing ? OptionalLong.of(nextFrom - struck) : OptionalLong.empty());
-    }
-
-    private Set<Violation> violations(Client client) {
-        Judge judge = new Judge(
-                FailureTable.promise(cell, client), cell.moment(), new Timeline(stopFrom, nextFrom, extraElections));
-        Trace next = successors.get(client).trace();
-        return client == Client.CRONTAB
-                ? judge.scheduled(holder(client), next, Exemptions.mayRunAgain(cell))
-                : judge.queued(holder(client), next);
-    }
-
-    private Trace holder(Client client) {
-        return holders.containsKey(client) ? holders.get(client).trace() : Trace.ABSENT;
-    }
-
-    /** Returns the figures of the servers and of each client. */
-    String describe() {
-        return "  outage: %d ms; extra elections: %d %s\n"
-                        .formatted(nextFrom - struck, extraElections, serverViolations())
-                + cell.clients().stream().map(this::describe).collect(Collectors.joining("\n"));
-    }
-
-    private String describe(Client client) {
-        Trace holder = holder(client);
-        Trace next = successors.get(client).trace();
-        return "  %-15s holder (%s): %s; next: %s; overlap: %d ms %s %s"
-                .formatted(
-                        Cell.word(client),
-                        FailureTable.promise(cell, client).mustSurvive() ? "must survive" : "must stop",
-                        holder.describe(struck),
-                        next.describe(struck),
-                        Judge.overlap(holder, next),
-                        violations(client),
-                        Exemptions.fencing(cell, client).orElse(""));
-    }
-
-    /** Returns what the clients and the servers have printed. */
-    String output() {
-        return Stream.concat(
-                        jobs().map(Job::output), site.nodes.names().stream().map(site.nodes::log))
-                .collect(Collectors.joining("\n"));
-    }
-
-    private Stream<Job> jobs() {
-        return Stream.concat(holders.values().stream(), successors.values().stream());
+    private Verdict untested(Throwable cause) {
+        StringWriter trace = new StringWriter();
+        cause.printStackTrace(new PrintWriter(trace));
+        String problem = struck == 0 ? "The setup failed before the fault." : "The trial broke off during the fault.";
+        return new Verdict(
+                Verdict.Kind.UNTESTED, problem + " " + options + "\n" + trace + (site == null ? "" : site.logs()));
     }
 }

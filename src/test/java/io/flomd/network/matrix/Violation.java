@@ -22,6 +22,12 @@ enum Violation {
     SKIPPED,
     /** A client that may wait for its lock gave up, or failed after its grant. */
     WAITER_FAILED,
+    /** A caller of {@code --once-per} exited with a status that does not match what happened to the run. */
+    WRONG_OUTCOME,
+    /** A caller learned the outcome of a run whose job was still working. */
+    REPORTED_EARLY,
+    /** A caller learned the outcome of a run later than the manual allows, or never. */
+    REPORTED_LATE,
     /** A restart of the only server took longer than a lease is sure to survive. */
     RESTARTED_LATE,
     /** The only server did not serve again after the cause of its outage was gone. */
