@@ -1,0 +1,50 @@
+# The scripts in .ci decide what is checked. This workflow only gives them a machine and a JDK.
+name: CI
+
+on:
+  push:
+    branches: [main]
+    tags: ['*']
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: JDK ${{ matrix.java }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 330
+    strategy:
+      fail-fast: false
+      matrix:
+        java: ['17', '25']
+    container:
+      # This image is Debian 12 with Git and Node. The system tests create namespaces and mount file systems.
+      image: node:20-bookworm
+      options: --privileged --init
+    env:
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The tests build earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+          # Git trusts a clone only if its folder belongs to the current user, which the workspace itself does not.
+          path: flomd
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+      - run: flomd/.ci/run
+      - run: flomd/.ci/release
+        if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: reports-jdk-${{ matrix.java }}
+          path: |
+            flomd/target/*-reports
+            flomd/target/release-results
