@@ -76,9 +76,9 @@
     <flomd.test.agent/>
     <flomd.test.forks>4</flomd.test.forks>
     <flomd.unit.skip>false</flomd.unit.skip>
-    <!-- Tests tagged "slow" run with -Pthorough. Tests tagged "system" need root or Debian packages, and run with -Psystem. -->
+    <!-- Tests tagged "slow" or "release" run with -Pthorough. Tests tagged "system" need root or Debian packages, and run with -Psystem. -->
     <flomd.test.groups/>
-    <flomd.test.excludedGroups>system | slow</flomd.test.excludedGroups>
+    <flomd.test.excludedGroups>system | slow | release</flomd.test.excludedGroups>
     <!-- By default, randomized tests run a quarter of their seeds. -->
     <flomd.test.seeds.divisor>4</flomd.test.seeds.divisor>
   </properties>
@@ -1202,7 +1202,7 @@
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
               <!-- The sample projects take longest, so they start first. -->
               <runOrder>reversealphabetical</runOrder>
-              <forkCount>4</forkCount>
+              <forkCount>${flomd.test.forks}</forkCount>
             </configuration>
             <executions>
               <execution>
