@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Puts clusters with real Ratis through random {@link ClusterIncidents}. Throughout, {@link CheckingClients} verify
- * that no lock has two holders and that tokens and sequences never decrease. At the end, the documented operator
- * commands must lead to a working cluster.
+ * that no lock has two holders, that no lease is lost, and that tokens and sequences never decrease. At the end, the
+ * documented operator commands must lead to a working cluster.
  *
  * <p>{@code -Dseeds=300} runs more seeds, and {@code -Dseed=7} runs only seed 7. A seed determines the choices but not
  * the timing, so a failure prints the whole history.
@@ -43,6 +44,13 @@ class ChangedMembersIT {
      */
     private static final java.util.logging.Logger GRPC =
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty");
+
+    /**
+     * Limits the clusters that run at once. JUnit's parallelism does not, because its pool starts another test whenever
+     * one waits for a future.
+     */
+    private static final Semaphore CLUSTERS =
+            new Semaphore(Integer.getInteger("junit.jupiter.execution.parallel.config.fixed.parallelism", 4));
 
     @BeforeAll
     static void quietenTheLog() {
@@ -65,6 +73,7 @@ class ChangedMembersIT {
             throws InterruptedException {
         SplittableRandom source = new SplittableRandom(seed);
         int maxLevel = source.nextInt(4) == 0 ? LOWEST_LEVEL : LockTable.NEWEST_LEVEL;
+        CLUSTERS.acquire();
         try (ClusterOperator operator = new ClusterOperator(root, maxLevel, source.split())) {
             operator.note("-Dseed=" + seed + ", max-level=" + maxLevel);
             ClusterIncidents incidents = new ClusterIncidents(operator, new Random(source.nextLong()), root);
@@ -73,9 +82,11 @@ class ChangedMembersIT {
                 incidents.next();
             }
             incidents.finish();
+            incidents.exchangeMember();
             assertThat(operator.faults()).as(operator::history).isEmpty();
-            System.out.println(
-                    operator.history() + "\n" + operator.clients.grants() + " values of the sequence were checked");
+            System.out.println(operator.history() + "\nchecks: " + operator.clients.checks());
+        } finally {
+            CLUSTERS.release();
         }
     }
 }

@@ -18,20 +18,23 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that use every ready node in turn, including nodes that should no longer be members. They check the cluster's
- * guarantees: a lock has one holder, tokens and sequences only increase, and a lease from before a recovery cannot be
- * renewed.
+ * guarantees: a lock has one holder, tokens and sequences only increase, and a lease lasts until the cluster is
+ * recovered, but no longer.
  *
  * <p>Only one request runs at a time, and a holder asks its own node whether it still holds its lock. No check
  * therefore depends on the speed of the machine.
@@ -57,11 +60,24 @@ final class CheckingClients implements AutoCloseable {
 
     private final Deque<Holder> holders = new ArrayDeque<>();
     private final List<LeaseKey> leasesBeforeRecovery = new ArrayList<>();
+
+    /** A lease that is never ended, so that it lives through every incident until the next recovery. */
+    private @Nullable Holder resident;
+
     private int lastName;
     private long lastToken;
     private long lastSequence;
-    private volatile int grants;
+    private final Map<Check, Integer> checks = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
+
+    /** The checks that are counted. A request without an answer checks nothing. */
+    enum Check {
+        SEQUENCE_VALUE,
+        LOCK_OF_SESSION,
+        LOCK_OF_LEASE,
+        RENEWAL_OF_RESIDENT,
+        LEASE_AFTER_RECOVERY
+    }
 
     /** A client that has a lock, through either a session or a lease. */
     private record Holder(
@@ -81,8 +97,26 @@ final class CheckingClients implements AutoCloseable {
         thread.start();
     }
 
-    int grants() {
-        return grants;
+    /** Returns how often each check has been made so far. */
+    Map<Check, Integer> checks() {
+        return Map.copyOf(checks);
+    }
+
+    /** Whether every check that applies has been made again since {@link #checks} returned these counts. */
+    boolean haveCheckedAllSince(Map<Check, Integer> before) {
+        turn.lock();
+        try {
+            return leasesBeforeRecovery.isEmpty()
+                    && Stream.of(Check.values())
+                            .filter(check -> check != Check.LEASE_AFTER_RECOVERY)
+                            .allMatch(check -> checks.getOrDefault(check, 0) > before.getOrDefault(check, 0));
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    private void count(Check check) {
+        checks.merge(check, 1, Integer::sum);
     }
 
     private void run() {
@@ -106,6 +140,7 @@ final class CheckingClients implements AutoCloseable {
             if (node == null || !node.isReady() || !takeSequence(host, node)) {
                 return false;
             }
+            checkResident(host, node);
             holders.forEach(holder -> contest(holder, host, node));
             leasesBeforeRecovery.removeIf(lease -> isToldOfLoss(lease, host, node));
             replaceOldestHolder(host, node);
@@ -123,6 +158,10 @@ final class CheckingClients implements AutoCloseable {
     void onRecovery(long survivingSequence) {
         turn.lock();
         try {
+            if (resident != null) {
+                holders.add(resident);
+                resident = null;
+            }
             holders.stream().map(Holder::lease).filter(Objects::nonNull).forEach(leasesBeforeRecovery::add);
             holders.clear();
             lastSequence = survivingSequence;
@@ -132,8 +171,7 @@ final class CheckingClients implements AutoCloseable {
     }
 
     private boolean takeSequence(ClusterHost host, EngineNode node) {
-        LockEffect.Granted grant = tryLock(node, SEQUENCE, LockSession::close);
-        if (grant == null) {
+        if (!(tryLock(node, SEQUENCE, LockSession::close) instanceof LockEffect.Granted grant)) {
             return false;
         }
         long value = Long.parseLong(Objects.requireNonNull(grant.element()));
@@ -146,12 +184,36 @@ final class CheckingClients implements AutoCloseable {
         lastSequence = value;
         lastToken = grant.token();
         host.lastSequence = value;
-        grants++;
+        count(Check.SEQUENCE_VALUE);
         return true;
     }
 
+    private void checkResident(ClusterHost host, EngineNode node) {
+        Holder holder = resident;
+        if (holder == null) {
+            resident = lockWithLease("r" + ++lastName, host, node);
+            return;
+        }
+        contest(holder, host, node);
+        LeaseStatus status = ask(node, Objects.requireNonNull(holder.lease), LeaseHandle::renew);
+        if (status == null) {
+            return;
+        }
+        count(Check.RENEWAL_OF_RESIDENT);
+        if (status != LeaseStatus.RENEWED) {
+            onFault.accept("a lease was lost: " + host + " answered " + status + " to the holder of " + holder.lock);
+            resident = null;
+        }
+    }
+
     private void contest(Holder holder, ClusterHost host, EngineNode node) {
-        if (tryLock(node, holder.lock, LockSession::close) != null && holder.stillHolds()) {
+        LockEffect answer = tryLock(node, holder.lock, LockSession::close);
+        boolean isGranted = answer instanceof LockEffect.Granted;
+        if (!(isGranted || answer instanceof LockEffect.Refused) || !holder.stillHolds()) {
+            return;
+        }
+        count(holder.lease == null ? Check.LOCK_OF_SESSION : Check.LOCK_OF_LEASE);
+        if (isGranted) {
             onFault.accept(
                     "two holders: " + host + " granted " + holder.lock + ", which " + holder.host + " had granted");
         }
@@ -161,6 +223,9 @@ final class CheckingClients implements AutoCloseable {
         LeaseStatus status = ask(node, lease, LeaseHandle::renew);
         if (status == LeaseStatus.RENEWED) {
             onFault.accept("a lease from before the recovery was renewed at " + host);
+        }
+        if (status != null) {
+            count(Check.LEASE_AFTER_RECOVERY);
         }
         return status != null;
     }
@@ -177,16 +242,28 @@ final class CheckingClients implements AutoCloseable {
         String lock = "r" + ++lastName;
         if (random.nextBoolean()) {
             List<LockSession> session = new ArrayList<>();
-            if (tryLock(node, lock, session::add) != null) {
+            if (tryLock(node, lock, session::add) instanceof LockEffect.Granted) {
                 holders.add(new Holder(lock, host, session.get(0), null));
             }
             return;
         }
-        LeaseKey lease = new LeaseKey(random.nextLong(), random.nextLong());
-        if (ask(node, lease, handle -> handle.open(CLIENT, HOUR)) == LeaseStatus.OPENED
-                && ask(node, lease, handle -> handle.acquire(1, request(lock), LockTimes.NONE)) == LeaseStatus.HELD) {
-            holders.add(new Holder(lock, host, null, lease));
+        Holder holder = lockWithLease(lock, host, node);
+        if (holder != null) {
+            holders.add(holder);
         }
+    }
+
+    /** Takes an unused lock with a new lease. Returns null if that fails, which is a fault if the node has answered. */
+    private @Nullable Holder lockWithLease(String lock, ClusterHost host, EngineNode node) {
+        LeaseKey lease = new LeaseKey(random.nextLong(), random.nextLong());
+        LeaseStatus status = ask(node, lease, handle -> handle.open(CLIENT, HOUR));
+        if (status == LeaseStatus.OPENED) {
+            status = ask(node, lease, handle -> handle.acquire(1, request(lock), LockTimes.NONE));
+        }
+        if (status != null && status != LeaseStatus.HELD) {
+            onFault.accept("a new lease did not get the free lock " + lock + ": " + host + " answered " + status);
+        }
+        return status == LeaseStatus.HELD ? new Holder(lock, host, null, lease) : null;
     }
 
     private static AcquireRequest request(String lock) {
@@ -195,12 +272,11 @@ final class CheckingClients implements AutoCloseable {
     }
 
     /**
-     * Requests a lock in a new session. Returns the grant, or null if the lock is busy or the node does not answer.
+     * Requests a lock in a new session. Returns the answer, or null if the node does not answer.
      *
      * @param afterwards is called with the new session once the request has been answered or has timed out
      */
-    private static LockEffect.@Nullable Granted tryLock(
-            EngineNode node, String lock, Consumer<LockSession> afterwards) {
+    private static @Nullable LockEffect tryLock(EngineNode node, String lock, Consumer<LockSession> afterwards) {
         CompletableFuture<LockEffect> answer = new CompletableFuture<>();
         LockSession session = node.engine.open(CLIENT, answer::complete);
         if (session == null) {
@@ -209,7 +285,7 @@ final class CheckingClients implements AutoCloseable {
         session.acquire(request(lock));
         LockEffect effect = await(answer);
         afterwards.accept(session);
-        return effect instanceof LockEffect.Granted grant ? grant : null;
+        return effect;
     }
 
     /** Sends a lease command and returns the resulting status, or null if there is no answer. */

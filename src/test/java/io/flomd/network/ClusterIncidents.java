@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -69,6 +70,7 @@ final class ClusterIncidents {
             operator.provide("n" + ++lastNode);
         }
         operator.repair();
+        awaitChecks();
     }
 
     /** Runs one random incident. */
@@ -110,6 +112,28 @@ final class ClusterIncidents {
     void finish() {
         operator.repair();
         oldHosts().stream().filter(host -> host.wasAdded).forEach(operator::awaitRemoved);
+    }
+
+    /**
+     * Adds one member to a repaired cluster and removes one, while a lease holds a lock. The random incidents of a seed
+     * may not complete any such change.
+     */
+    void exchangeMember() {
+        Runnable add = () -> operator.note(operator.provide("n" + ++lastNode) + " is added");
+        Runnable remove = () -> operator.note(operator.members.remove(victim().name) + " is removed");
+        awaitChecks();
+        for (Runnable change : operator.members.size() < MAX_MEMBERS ? List.of(add, remove) : List.of(remove, add)) {
+            change.run();
+            operator.repair();
+            awaitChecks();
+        }
+    }
+
+    private void awaitChecks() {
+        Map<CheckingClients.Check, Integer> before = operator.clients.checks();
+        operator.await(
+                "the clients to make every check after " + before,
+                () -> !operator.faults().isEmpty() || operator.clients.haveCheckedAllSince(before));
     }
 
     private List<ClusterHost> oldHosts() {

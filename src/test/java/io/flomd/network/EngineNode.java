@@ -10,6 +10,7 @@ import io.flomd.raft.RatisLog;
 import io.flomd.raft.tls.NodeIdentity;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +34,9 @@ final class EngineNode implements AutoCloseable {
 
     /** The snapshot threshold is small so that new members receive snapshots. */
     private static final int SNAPSHOT_BYTES = 64 * 1024;
+
+    /** The initial limits allow no leases. */
+    private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100_000);
 
     private static final NodeSettings.Release RELEASE = new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL);
 
@@ -65,7 +69,7 @@ final class EngineNode implements AutoCloseable {
                         RELEASE),
                 () -> EngineClock.WALL.nowMicros() + host.clockErrorMicros,
                 LEASE,
-                LockLimits.INITIAL,
+                LIMITS,
                 identity,
                 maxLevel);
     }
