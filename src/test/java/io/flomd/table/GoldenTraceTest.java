@@ -3,124 +3,178 @@ package io.flomd.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.engine.ZoneTables;
-import io.flomd.table.model.AcquireOptions;
+import io.flomd.resource.JobVerdict;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobRun;
+import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
-import io.flomd.table.model.LockLimits;
-import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.GoldenFiles;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import java.util.function.IntFunction;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that recorded commands produce the same effects and the same snapshot on every JDK and in every release of
- * flomd, provided that the table has the level at which they were recorded. Hashes of the expected results are stored
- * with the commands. {@code -Dgolden=write} writes new traces and hashes; if that is necessary, the table's behaviour
- * has changed.
+ * Checks that recorded commands produce the same effects and the same snapshots on every JDK and in every release of
+ * flomd, provided that the table has the level at which they were recorded. Every table level needs a recording, which
+ * {@code -Dgolden=write} creates.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GoldenTraceTest {
     private static final Path FOLDER = Path.of("src/test/resources/golden");
-    /** Matches the fields that were added to effects after the hashes were recorded. */
-    private static final Pattern HOLDER = Pattern.compile(", holder=(null|SessionInfo\\[.*])(, reason=null)?]$");
 
-    @ParameterizedTest
-    @CsvSource({"traces, 12, 2", "lease-traces, 6, 2", "level-3-traces, 6, 3", "level-4-traces, 8, 4"})
-    void replayingRecordedCommandsGivesSameResults(String name, int traces, int level) throws IOException {
-        Path file = FOLDER.resolve(name + ".txt");
-        GoldenFiles.checkRecording(
-                () -> replay(file, traces, level), () -> rewrite(file, traces, level, seed -> generate(name, seed)));
-    }
-
-    private static void replay(Path file, int traces, int level) throws IOException {
-        int hashes = 0;
-        List<LockCommand> commands = new ArrayList<>();
-        for (String line : Files.readAllLines(file, StandardCharsets.US_ASCII)) {
-            if (line.startsWith("#")) {
-                continue;
-            } else if (line.startsWith("=")) {
-                assertThat(hashes(commands, level)).as("trace %d", hashes).isEqualTo(line);
-                hashes++;
-                commands.clear();
-            } else {
-                commands.add(CommandCodec.read(HexFormat.of().parseHex(line)));
-            }
+    record Recording(String name, int traces, int level) {
+        Path file() {
+            return FOLDER.resolve(name + ".txt");
         }
-        assertThat(hashes).isEqualTo(traces);
-    }
 
-    /**
-     * Applies the commands and returns two hashes: one of all effects and the final view, and one of the final
-     * snapshot.
-     */
-    private static String hashes(List<LockCommand> commands, int level) {
-        LockTable table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
-        MessageDigest digest = sha256();
-        for (LockCommand command : commands) {
-            for (LockEffect effect : table.apply(command)) {
-                String decision = HOLDER.matcher(EffectText.recorded(effect)).replaceFirst("]");
-                digest.update(decision.getBytes(StandardCharsets.UTF_8));
-            }
-        }
-        String view = WholeTable.view(table).toString().replace(", options=" + AcquireOptions.NONE, "");
-        byte[] decisions = digest.digest(view.getBytes(StandardCharsets.UTF_8));
-        return "= " + HexFormat.of().formatHex(decisions) + " "
-                + HexFormat.of().formatHex(sha256().digest(WholeTable.snapshot(table)));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
+        List<List<LockCommand>> read() throws IOException {
+            return TraceReplay.traces(Files.readAllLines(file()));
         }
     }
 
-    private static Trace generate(String name, int seed) {
-        return switch (name) {
-            case "traces" -> ofConnections(seed);
-            case "lease-traces" -> withLeases(seed);
-            case "level-3-traces" -> CompoundTraces.plain(new Random(seed));
-            default -> CompoundTraces.withDeadlocks(new Random(seed));
+    static Stream<Recording> recordings() {
+        return IntStream.rangeClosed(LockTable.FIRST_LEVEL, LockTable.NEWEST_LEVEL)
+                .boxed()
+                .flatMap(level -> recordingsOf(level).stream());
+    }
+
+    private static List<Recording> recordingsOf(int level) {
+        String name = "level-" + level + "-traces";
+        return switch (level) {
+            case 1, 3 -> List.of(new Recording(name, 6, level));
+            case 2 -> List.of(new Recording("traces", 12, level), new Recording("lease-traces", 6, level));
+            case 4 -> List.of(new Recording(name, 8, level));
+            default -> List.of(new Recording(name, 16, level));
         };
     }
 
-    private static Trace ofConnections(int seed) {
-        return seed % 3 == 0 ? Traces.crowded(new Random(seed)) : Traces.mixed(new Random(seed));
+    /** This test runs first, because it creates the recording of a new table level, which the others read. */
+    @Order(1)
+    @ParameterizedTest
+    @MethodSource("recordings")
+    void replayingRecordedCommandsGivesSameResults(Recording recording) throws IOException {
+        GoldenFiles.checkRecording(
+                recording.file(), lines -> TraceReplay.withHashes(lines, recording.level), () -> generate(recording));
+        assertThat(recording.read()).hasSize(recording.traces);
     }
 
-    /** Generates a trace with leases, which contains more kinds of events than a trace that has only connections. */
-    private static Trace withLeases(int seed) {
-        return LeaseTraces.mixed(new Random(3L * seed + 6));
-    }
-
-    private static void rewrite(Path file, int traces, int level, IntFunction<Trace> generator) throws IOException {
-        List<String> lines = new ArrayList<>();
-        lines.add(
-                "# Commands of lock tables as CommandCodec writes them, one a line, and behind each trace the hashes that GoldenTraceTest computes.");
-        for (int seed = 0; seed < traces; seed++) {
-            Trace trace = generator.apply(seed);
-            List<LockCommand> commands = new ArrayList<>();
-            commands.add(new LockCommand.Configure(1, 0, trace.limits(), ZoneTables.of(trace.zone())));
-            commands.addAll(trace.commands());
-            commands.forEach(command -> lines.add(HexFormat.of().formatHex(CommandCodec.write(command))));
-            lines.add(hashes(commands, level));
+    @Test
+    void everyKindOfCommandChangesTheTableAtNewestLevel() throws IOException {
+        Set<Class<?>> missing = new HashSet<>(kindsOf(LockCommand.class).toList());
+        for (List<LockCommand> trace : newestTraces()) {
+            LockTable table = TraceReplay.newTable(trace, LockTable.NEWEST_LEVEL);
+            for (LockCommand command : trace) {
+                byte[] before = missing.contains(command.getClass()) ? WholeTable.snapshot(table) : null;
+                long beforeMicros = table.nowMicros();
+                table.apply(command);
+                // A command that advances the time changes the snapshot even if it does nothing else.
+                if (before != null
+                        && table.nowMicros() == beforeMicros
+                        && !Arrays.equals(before, WholeTable.snapshot(table))) {
+                    missing.remove(command.getClass());
+                }
+            }
         }
-        Files.write(file, lines, StandardCharsets.US_ASCII);
+        assertThat(missing)
+                .as("commands that no trace of table level %d exercises", LockTable.NEWEST_LEVEL)
+                .isEmpty();
+    }
+
+    @Test
+    void newestTracesReachEveryOutcomeOfJobsAndResumptions() throws IOException {
+        Set<JobVerdict> verdicts = EnumSet.noneOf(JobVerdict.class);
+        Set<JobRun.Outcome> outcomes = EnumSet.noneOf(JobRun.Outcome.class);
+        Set<String> resumptions = new HashSet<>();
+        boolean hasDroppedRun = false;
+        for (List<LockCommand> trace : newestTraces()) {
+            LockTable table = TraceReplay.newTable(trace, LockTable.NEWEST_LEVEL);
+            for (LockCommand command : trace) {
+                for (LockEffect effect : table.apply(command)) {
+                    if (effect instanceof LockEffect.Resumed resumed) {
+                        resumptions.add(String.valueOf(resumed.refusal()));
+                    }
+                }
+                if (command instanceof LeaseCommand.TellJob told) {
+                    verdicts.add(table.jobs()
+                            .answer(told.key(), told.message(), told.wallMillis())
+                            .verdict());
+                }
+                for (JobHistory job : table.jobs().all()) {
+                    job.runs().forEach(run -> outcomes.add(run.outcome()));
+                    hasDroppedRun |= !job.dropped().isEmpty();
+                }
+            }
+        }
+        assertThat(verdicts).containsExactly(JobVerdict.values());
+        assertThat(outcomes).containsExactly(JobRun.Outcome.values());
+        assertThat(resumptions).as("a success and the three refusals").hasSize(4);
+        assertThat(hasDroppedRun).as("a history has overflowed").isTrue();
+    }
+
+    private static List<List<LockCommand>> newestTraces() throws IOException {
+        return recordingsOf(LockTable.NEWEST_LEVEL).get(0).read();
+    }
+
+    private static Stream<Class<?>> kindsOf(Class<?> type) {
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(GoldenTraceTest::kindsOf)
+                : Stream.of(type);
+    }
+
+    private static List<String> generate(Recording recording) {
+        List<String> lines = new ArrayList<>();
+        lines.add("# Commands as CommandCodec writes them, and after each trace the hashes that TraceReplay computes.");
+        for (int index = 0; index < recording.traces; index++) {
+            for (LockCommand command : generate(recording.level, index)) {
+                lines.add(HexFormat.of().formatHex(CommandCodec.write(command)));
+            }
+            lines.add("=");
+        }
+        return lines;
+    }
+
+    private static List<LockCommand> generate(int level, int index) {
+        Random random = new Random((100L * level + index) * 0x9E3779B97F4A7C15L);
+        if (level < LockTable.LEVEL_3) {
+            return commandsOf(level == LockTable.FIRST_LEVEL ? Traces.mixed(random) : LeaseTraces.mixed(random));
+        } else if (level < LockTable.LEVEL_5) {
+            return commandsOf(
+                    level == LockTable.LEVEL_3 ? CompoundTraces.plain(random) : CompoundTraces.withDeadlocks(random));
+        } else if (index % 4 == 0) {
+            return RestartTraces.generate(random, level);
+        } else if (index % 4 == 1 && level >= LockTable.LEVEL_6) {
+            return JobTraces.generate(random, level);
+        }
+        Trace trace = LeaseTraces.withCrashes(
+                index % 8 == 2 ? LeaseTraces.withRecoveries(random) : CompoundTraces.withDeadlocks(random), random);
+        return commandsOf(level >= LockTable.LEVEL_6 ? LeaseTraces.withDeliveries(trace, random) : trace);
+    }
+
+    private static List<LockCommand> commandsOf(Trace trace) {
+        List<LockCommand> commands = new ArrayList<>();
+        commands.add(new LockCommand.Configure(1, 0, trace.limits(), ZoneTables.of(trace.zone())));
+        commands.addAll(trace.commands());
+        return commands;
     }
 }

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
-/** Compares the output of the code with a file in the repository. {@code -Dgolden=write} rewrites all such files. */
+/**
+ * Compares the output of the code with a file in the repository. {@code -Dgolden=write} rewrites all such files, except
+ * for recordings.
+ */
 public final class GoldenFiles {
     private static final boolean WRITE = "write".equals(System.getProperty("golden"));
 
@@ -37,25 +42,24 @@ public final class GoldenFiles {
     }
 
     /**
-     * Replays a recording of random input. With {@code -Dgolden=write}, the recording is replaced only if it is missing
-     * or its replay fails. An old recording that still passes is kept, because it proves that the behavior has not
-     * changed.
+     * Asserts that replaying a recording gives the results that it contains. {@code -Dgolden=write} creates a missing
+     * recording, but never replaces one, because it may be the only record of what a release does.
+     *
+     * @param replay returns the given lines with the results of the current code
+     * @param input generates the lines of a new recording
      */
-    public static void checkRecording(Step replay, Step record) throws IOException {
-        try {
-            replay.run();
-        } catch (AssertionError | NoSuchFileException e) {
-            if (!WRITE) {
-                throw e;
-            }
-            record.run();
-            replay.run();
+    public static void checkRecording(Path file, UnaryOperator<List<String>> replay, Supplier<List<String>> input)
+            throws IOException {
+        if (WRITE && !Files.exists(file)) {
+            Files.write(file, replay.apply(input.get()));
         }
-    }
-
-    /** An action that reads or writes a golden file. */
-    @FunctionalInterface
-    public interface Step {
-        void run() throws IOException;
+        assertThat(file).as("-Dgolden=write creates the recording").exists();
+        List<String> stored = Files.readAllLines(file);
+        int line = Arrays.mismatch(stored.toArray(), replay.apply(stored).toArray());
+        if (line >= 0) {
+            throw new AssertionError(file + " has another result in line " + (line + 1)
+                    + ", so nodes of two releases would diverge. Make the change at a new table level. If this table level"
+                    + " is in no release yet, delete the file and record it again with -Dgolden=write.");
+        }
     }
 }

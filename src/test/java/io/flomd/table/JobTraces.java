@@ -1,0 +1,203 @@
+package io.flomd.table;
+
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobMessage.Step;
+import io.flomd.resource.JobPeriod;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.RunId;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockTimes;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.TableLimit;
+import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.Wish;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Generates traces in which hosts call scheduled jobs. Most callers wait, lock, begin and report in that order. Others
+ * crash, repeat or skip a step, have a wrong clock, or call for an old or future period.
+ */
+final class JobTraces {
+    private static final long MINUTE_MILLIS = 60_000;
+    private static final long SECOND_MICROS = 1_000_000;
+    private static final int COMMANDS = 900;
+    private static final int CALLERS = 3;
+
+    /** The table has room for three of the four jobs. */
+    private static final LockLimits LIMITS =
+            LockLimits.INITIAL.with(TableLimit.LEASES, 100).with(TableLimit.TABLE_BYTES, 7 * Jobs.JOB_BYTES);
+
+    /** Most calls are for this job, so that its history overflows. */
+    private static final String FREQUENT_JOB = "/j/a";
+
+    private static final List<String> RARE_JOBS = List.of("/j/b", "c", "d");
+
+    private final Random random;
+    private final LockTable table;
+    private final List<LockCommand> commands = new ArrayList<>();
+    private long wallMillis = 1_800_000_000_000L;
+    private long nowMicros;
+
+    private final class Caller {
+        final LeaseKey key = new LeaseKey((long) commands.size() << 5, 1);
+        final ResourceName job = ResourceName.of(oneIn(5) ? anyOf(RARE_JOBS) : FREQUENT_JOB);
+        final @Nullable JobPeriod period = oneIn(12) ? null : new JobPeriod(oneIn(8) ? 1_440 : 60, 0);
+        final RunId run = period == null ? RunId.named("r" + random.nextInt(2)) : someRun(period);
+        final int retries = random.nextInt(3);
+        final long overdueMillis = random.nextInt(3) * 60 * MINUTE_MILLIS;
+        final long keepMicros = oneIn(8) ? 3 * SECOND_MICROS : 0;
+        int stage;
+        boolean isDone;
+
+        Caller() {
+            String process = anyOf(List.of("a@h", "b@h", "a@i")) + " " + random.nextInt(10);
+            add(new LeaseCommand.Open(
+                    key,
+                    nowMicros,
+                    new SessionInfo("tcp", oneIn(5) ? "y:1" : "x:1", null, null, process, 0),
+                    10 * SECOND_MICROS));
+        }
+
+        void proceed() {
+            LockEffect.LeaseReply lock = table.lease(key, 1);
+            if (lock != null && lock.status() == LeaseStatus.WAITING && !oneIn(10)) {
+                return;
+            }
+            switch (stage++) {
+                case 0 -> tell(oneIn(4) ? Step.CHECK : Step.WAIT);
+                case 1 -> lock(1, oneIn(8) ? anyOf(List.of("/j", job.text() + " PR", "other")) : job.text());
+                case 2 -> tell(Step.BEGIN);
+                case 3 -> {
+                    if (keepMicros > 0 && oneIn(2)) {
+                        add(new LeaseCommand.Release(key, 1, nowMicros, false));
+                    }
+                    tell(oneIn(4) ? Step.CANCEL : Step.END);
+                }
+                default -> {
+                    add(new LeaseCommand.End(key, nowMicros));
+                    isDone = true;
+                }
+            }
+        }
+
+        void misbehave() {
+            switch (random.nextInt(8)) {
+                case 0 -> add(new LockCommand.RevokeSession(key.session(), nowMicros, "test"));
+                case 1 -> add(new LeaseCommand.Release(key, 1, nowMicros, false));
+                case 2 -> {
+                    long number = commands.size();
+                    lock(number, "other");
+                    add(new LeaseCommand.Release(key, number, nowMicros, false));
+                }
+                case 3 -> stage++;
+                default -> tell(anyOf(List.of(Step.values())));
+            }
+        }
+
+        void lock(long number, String lock) {
+            Wish wish = oneIn(6) ? Wish.of(lock, "second") : Wish.of(lock);
+            add(new LeaseCommand.Acquire(key, number, nowMicros, wish.request(), new LockTimes(0, 0, keepMicros)));
+        }
+
+        void tell(Step step) {
+            long skewMillis =
+                    oneIn(12) ? (Jobs.MAX_CLOCK_DIFFERENCE.toMillis() + random.nextInt(2)) * (oneIn(2) ? 1 : -1) : 0;
+            int status = step == Step.END ? random.nextInt(3) : 0;
+            add(new LeaseCommand.TellJob(
+                    key,
+                    nowMicros,
+                    wallMillis,
+                    new JobMessage(
+                            step,
+                            job,
+                            period,
+                            run,
+                            oneIn(20) ? 2 : 1,
+                            wallMillis + skewMillis,
+                            retries,
+                            overdueMillis,
+                            status)));
+        }
+    }
+
+    private JobTraces(Random random, int level) {
+        this.random = random;
+        this.table = new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1);
+    }
+
+    /** Returns a trace for this table level, which must be at least 6. */
+    static List<LockCommand> generate(Random random, int level) {
+        JobTraces trace = new JobTraces(random, level);
+        trace.add(new LockCommand.Configure(1, 0, LIMITS, TableZone.UTC));
+        trace.callJobs();
+        trace.letJobsExpire();
+        return trace.commands;
+    }
+
+    private void callJobs() {
+        List<Caller> callers = new ArrayList<>();
+        while (commands.size() < COMMANDS) {
+            callers.removeIf(caller -> caller.isDone);
+            if (callers.size() < CALLERS) {
+                callers.add(new Caller());
+            } else if (oneIn(10)) {
+                passTime();
+            } else if (oneIn(10)) {
+                anyOf(callers).misbehave();
+            } else if (oneIn(30)) {
+                add(new LockCommand.ForgetJob(ResourceName.of(anyOf(RARE_JOBS)), nowMicros));
+            } else {
+                anyOf(callers).proceed();
+            }
+        }
+    }
+
+    /** Calls jobs in the last millisecond before they expire, and in the first one after that. */
+    private void letJobsExpire() {
+        for (int round = 0; round < 6; round++) {
+            Caller caller = new Caller();
+            JobHistory job = table.jobs().find(caller.job, wallMillis);
+            if (job != null) {
+                wallMillis = job.calls().lastMillis()
+                        + job.calls().overdueMillis()
+                        + JobHistory.EXPIRY.toMillis()
+                        + round % 2;
+            }
+            caller.tell(Step.CHECK);
+        }
+    }
+
+    private RunId someRun(JobPeriod period) {
+        long hours = oneIn(6) ? anyOf(List.of(-48, -20, -10, -1, 24, 25)) : 0;
+        return new RunId(period.minutes(), period.boundaryOf(wallMillis / MINUTE_MILLIS + 60 * hours), "");
+    }
+
+    /** The time of day runs faster than the table's time, and sometimes goes back. */
+    private void passTime() {
+        wallMillis += random.nextInt(-1, 4) * 20 * MINUTE_MILLIS;
+        nowMicros += (oneIn(20) ? 10 : 1) * SECOND_MICROS;
+        add(new LockCommand.Tick(nowMicros, nowMicros, true));
+    }
+
+    private void add(LockCommand command) {
+        commands.add(command);
+        table.apply(command);
+    }
+
+    private boolean oneIn(int cases) {
+        return random.nextInt(cases) == 0;
+    }
+
+    private <T> T anyOf(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+}
