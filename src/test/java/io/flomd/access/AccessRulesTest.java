@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flomd.access.AccessRules.AccessDecision;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -41,6 +42,8 @@ class AccessRulesTest {
             "_s_x[1]",
             "_S_x[1]",
             "_t_%Y[1]");
+
+    private final Occurrences seen = new Occurrences();
 
     /** No-break spaces occur in rules that were copied from a web page. */
     @Test
@@ -85,10 +88,12 @@ class AccessRulesTest {
                 texts.add(rule(random));
             }
             AccessRequest request = randomRequest(random);
-            assertThat(AccessRules.of(texts).decide(request))
-                    .as("%s about %s", texts, request)
-                    .isEqualTo(new ReferenceRules(texts).decide(request));
+            var decision = AccessRules.of(texts).decide(request);
+            seen.noteIf(!decision.allowed(), "denied");
+            seen.noteIf(decision.allowed(), decision.rule().isEmpty() ? "no matching rule" : "allowed by a rule");
+            assertThat(decision).as("%s about %s", texts, request).isEqualTo(new ReferenceRules(texts).decide(request));
         });
+        seen.require("allowed by a rule", "denied", "no matching rule");
     }
 
     /** Checks every single-condition rule against every request in a small, fixed set. */

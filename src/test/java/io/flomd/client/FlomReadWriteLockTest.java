@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.resource.LockMode;
+import io.flomd.testing.Occurrences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that a {@link FlomReadWriteLock} behaves like the JDK's {@link ReentrantReadWriteLock}. */
 class FlomReadWriteLockTest extends ClientFixture {
     private static final LockRequest REQUEST = LockRequest.ofText("/rw");
+
+    private final Occurrences seen = new Occurrences();
 
     private enum Call {
         READ,
@@ -55,6 +58,8 @@ class FlomReadWriteLockTest extends ClientFixture {
             assertThat(call.on(lock)).as("%s", calls).isEqualTo(call.on(model));
             boolean isWriter = model.isWriteLockedByCurrentThread();
             boolean isReader = model.getReadHoldCount() > 0;
+            seen.noteIf(isWriter, "writing");
+            seen.noteIf(isReader, isWriter ? "reading while writing" : "reading");
             assertThat(lock.writeLock().isHeld()).as("%s", calls).isEqualTo(isWriter);
             assertThat(lock.readLock().isHeld()).as("%s", calls).isEqualTo(isReader);
             List<LockMode> expected = isWriter ? List.of(LockMode.EX) : isReader ? List.of(LockMode.PR) : List.of();
@@ -64,6 +69,7 @@ class FlomReadWriteLockTest extends ClientFixture {
                     .atMost(LIMIT)
                     .until(() -> modesAtServer().equals(expected));
         }
+        seen.require("reading", "writing", "reading while writing");
     }
 
     private List<LockMode> modesAtServer() {

@@ -93,7 +93,7 @@ class ManyLocksTest {
         for (String text : texts) {
             assertThat(client.lock(text).tryLock()).as("first '%s'", text).isTrue();
         }
-        assertThat(holders()).isEqualTo(texts.size());
+        assertThat(holders()).isEqualTo(texts.size()).isGreaterThan(LOCKS / 2);
         try (FlomClient other = client()) {
             for (String text : texts) {
                 assertThat(other.lock(text).tryLock()).as("second '%s'", text).isFalse();

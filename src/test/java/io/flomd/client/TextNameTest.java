@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.resource.TextName;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
@@ -22,6 +23,8 @@ class TextNameTest {
     private static final int TEXTS = 10_000;
     /** The original FLoM server closes the connection if a request is longer than this. */
     private static final int ORIGINAL_MAX_REQUEST_BYTES = 511;
+
+    private final Occurrences seen = new Occurrences();
 
     /** These mappings must never change, because clients of other releases and languages lock the same names. */
     @ParameterizedTest
@@ -119,6 +122,7 @@ class TextNameTest {
                 ResourceName name = TextName.of(text);
                 assertThat(ResourceName.ofBytes(name.toBytes())).isEqualTo(name);
                 assertThat(name.type()).isIn(ResourceType.SIMPLE, ResourceType.HIERARCHICAL);
+                seen.note(name.text().equals(text) ? "unchanged" : "converted");
                 if (!name.text().equals(text)) {
                     assertThat(name.levels()).isEqualTo(1);
                     assertThat(name.toBytes()).hasSizeLessThanOrEqualTo(TextName.MAX_BYTES);
@@ -129,6 +133,7 @@ class TextNameTest {
                         .isTrue();
             }
         });
+        seen.require("unchanged", "converted");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.client.Discovery;
 import io.flomd.client.Discovery.Answer;
+import io.flomd.testing.Occurrences;
 import io.flomd.wire.TableIdentity;
 import io.flomd.wire.TableIdentity.Kind;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ class TableClaimTest {
     private static final InetSocketAddress LISTENER = InetSocketAddress.createUnresolved("host", 1);
 
     private final List<String> drains = new ArrayList<>();
+    private final Occurrences seen = new Occurrences();
 
     private TableClaim claim(String id, Kind kind) {
         return new TableClaim(() -> new TableIdentity(id, kind), () -> LISTENER, drains::add);
@@ -61,6 +63,9 @@ class TableClaimTest {
                     next.onSurvey(next.identity(), received.remove(next));
                 } else if (next.isUndecided()) {
                     received.put(next, answers(next, group));
+                    seen.noteIf(
+                            received.size() > 1 && group.stream().noneMatch(TableClaim::isServing),
+                            "overlapping surveys");
                 }
             }
             assertThat(group)
@@ -68,6 +73,7 @@ class TableClaimTest {
                     .filteredOn(TableClaim::isServing)
                     .hasSize(1);
         }
+        seen.require("overlapping surveys");
     }
 
     @Test

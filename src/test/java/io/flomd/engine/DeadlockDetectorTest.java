@@ -13,6 +13,7 @@ import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.Refusal;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ class DeadlockDetectorTest {
     private static final int RUNS = 100;
     private static final Duration RUN = Duration.ofSeconds(2);
 
+    private final Occurrences seen = new Occurrences();
+
     /** Use {@code -Dseeds=10000} for a longer run. */
     @Test
     void findsNoDeadlockWhenLockOrderIsConsistent() {
@@ -40,7 +43,9 @@ class DeadlockDetectorTest {
             assertThat(threads.ended).isEmpty();
             assertThat(threads.reported).isEmpty();
             assertThat(threads.rounds).isPositive();
+            seen.noteIf(threads.enqueued > 0, "a wait");
         });
+        seen.require("a wait");
     }
 
     @Test
@@ -54,7 +59,9 @@ class DeadlockDetectorTest {
             assertThat(threads.reported).isEmpty();
             ended.addAndGet(threads.ended.size());
         });
-        assertThat(ended.get()).isGreaterThan(RUNS);
+        if (!Seeds.isSingle()) {
+            assertThat(ended.get()).isGreaterThan(RUNS);
+        }
     }
 
     /**

@@ -53,6 +53,9 @@ final class LockingThreads implements DeadlockDetector.Listener {
     /** Number of times that a thread acquired all its locks and released them. */
     int rounds;
 
+    /** How many requests had to wait. */
+    int enqueued;
+
     /**
      * @param isInOrder whether all threads acquire their locks in the same order, so that no deadlock can occur
      * @param tasks the task name of each thread of each process, or null for a thread that does not send one
@@ -136,6 +139,7 @@ final class LockingThreads implements DeadlockDetector.Listener {
             if (thread == null) {
                 throw new IllegalStateException("nobody has asked for " + effect);
             } else if (effect instanceof LockEffect.Enqueued) {
+                enqueued++;
                 thread.waits = true;
                 return;
             }

@@ -3,6 +3,7 @@ package io.flomd.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.ResourceName;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ class RecentByNameTest {
     private int indexed;
     private int evictions;
     private final RecentByName<Item> store = newStore();
+    private final Occurrences seen = new Occurrences();
 
     @Test
     void returnsNewestItemEvenWhenStoreIsFloodedWithDistinctNames() {
@@ -74,6 +76,7 @@ class RecentByNameTest {
                 }
             }
         });
+        seen.require("a dropped item", "a covered item");
     }
 
     private void addBurst(Random random, RecentByName<Item> to, List<Item> added) {
@@ -86,9 +89,12 @@ class RecentByNameTest {
         }
     }
 
-    private static void checkComplete(RecentByName<Item> checked, List<Item> added, ResourceName name) {
+    private void checkComplete(RecentByName<Item> checked, List<Item> added, ResourceName name) {
         RecentByName.Entry<Item> entry = checked.get(name);
         long sinceMicros = Math.max(checked.completeSinceMicros(), entry.droppedMicros);
+        added.stream()
+                .filter(item -> item.name.equals(name))
+                .forEach(item -> seen.note(item.micros > sinceMicros ? "a covered item" : "a dropped item"));
         assertThat(entry.items)
                 .endsWith(added.stream()
                         .filter(item -> item.name.equals(name) && item.micros > sinceMicros)

@@ -20,6 +20,7 @@ import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -41,6 +42,8 @@ class TimelineTest {
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final Journal journal =
             new Journal(buffer, () -> now, table::counts, MAX_SPANS, 0, new TimelineMeters(new Meters(registry)));
+    private final Occurrences seen = new Occurrences();
+
     private long sessions;
 
     private void apply(LockCommand command) {
@@ -185,12 +188,17 @@ class TimelineTest {
                 effects.forEach(effect -> recorder.record(
                         command, effect, null, HoldEnds.in(effects).causeOf(effect)));
                 recorder.end();
+                seen.noteIf(recorder.openRequests() > 0, "an open request");
             }
             assertThat(recorder.openRequests()).isZero();
+            seen.noteIf(
+                    spans.stream().anyMatch(span -> span.origin().isChild() && span.kind() == Kind.HOLD),
+                    "a child lock");
             assertThat(spans)
                     .filteredOn(span -> span.origin().isChild() && span.kind() == Kind.HOLD)
                     .noneMatch(span -> span.name().text().contains("~"));
         });
+        seen.require("an open request", "a child lock");
     }
 
     @Test

@@ -67,7 +67,9 @@ class ClusterBootstrapTest {
             cluster.steps(300);
             lost.addAndGet(cluster.lostLogs.size());
         });
-        assertThat(lost).hasValueGreaterThan((int) Seeds.runs(SEEDS) / 20);
+        if (!Seeds.isSingle()) {
+            assertThat(lost).hasValueGreaterThan((int) Seeds.runs(SEEDS) / 20);
+        }
     }
 
     @Test

@@ -89,6 +89,9 @@ class RequestScriptTest {
         }
         System.out.println("Steps and results of the scripts: " + seen);
         assertThat(seen).containsKey("Ask");
+        if (!Seeds.isSingle()) {
+            assertThat(seen).containsKeys("complete script", "held");
+        }
     }
 
     /** Random scripts rarely reach these cases. */

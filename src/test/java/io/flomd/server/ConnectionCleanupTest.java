@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LateEngine;
+import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.SessionEnd;
+import io.flomd.testing.Occurrences;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsClient;
 import io.flomd.tls.TlsFiles;
@@ -55,12 +58,13 @@ class ConnectionCleanupTest {
         assumeTrue(transport != SocketTransport.IO_URING || IoUring.isAvailable());
         TlsFiles files = new TestAuthority(folder).files("x");
         SslContext context = TlsTestServer.context(files);
+        Occurrences happened = new Occurrences();
         try (TestServer server = new TestServer(
                 settings(transport, withTls ? new ServerSettings.Tls(() -> context, false, false) : null),
                 EngineClock.WALL,
                 LockLimits.INITIAL,
                 ZoneOffset.UTC,
-                (command, effects) -> {},
+                (command, effects) -> happened.noteEffects(effects),
                 engine -> isLate ? new LateEngine(engine, SEED) : engine)) {
             IntStream.range(0, CLIENTS).parallel().forEach(i -> {
                 Random random = new Random(SEED + i);
@@ -78,6 +82,7 @@ class ConnectionCleanupTest {
             assertThat(server.seen)
                     .as("seed " + SEED)
                     .noneMatch(text -> text.startsWith("broken") || text.equals("lost FAILED"));
+            happened.require(LockEffect.Granted.class, SessionEnd.CLOSED);
         }
     }
 

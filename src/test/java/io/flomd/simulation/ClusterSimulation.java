@@ -5,6 +5,7 @@ import io.flomd.raft.SimulatedClockCheck;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.TestLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,15 @@ import java.util.Random;
  * locks that it believes it holds.
  */
 final class ClusterSimulation implements Servers, LogWitness {
+    /** What {@link #run(Occurrences)} notes besides the outcomes of requests. */
+    enum Event {
+        SESSION_LOST_WITH_NODE,
+        LOCK_OF_LEASE,
+        NODE_REPLACED,
+        FAULT_OF_QUIESCENT_NODE,
+        FAULT_OF_SOLE_VOTER
+    }
+
     private static final int CLIENTS = 6;
     private static final int RARE_CLIENTS = 2;
     private static final int LEASED_CLIENTS = 3;
@@ -40,6 +50,7 @@ final class ClusterSimulation implements Servers, LogWitness {
 
     private final Scheduler scheduler = new Scheduler();
     private final Random random;
+    private Occurrences seen = new Occurrences();
     private final ClusterTruth truth = new ClusterTruth(LIMITS, this::onLost);
     private final ClusterNode[] nodes;
     private final RaftNode[] logs;
@@ -60,13 +71,10 @@ final class ClusterSimulation implements Servers, LogWitness {
     /** The factor by which faults are shorter and more frequent than usual. */
     private int pace = 1;
 
-    private int replaced;
-    private int quiescentVictims;
     private int maxHoldMicros = MAX_HOLD_MICROS;
     private boolean reconfigures;
     private boolean upgrades;
     private boolean changesVoters;
-    private int soleVictims;
     private boolean hasWrongClock;
     private String clientsAre = "client";
 
@@ -97,7 +105,7 @@ final class ClusterSimulation implements Servers, LogWitness {
                     () -> scheduler.nowMicros() < FAULTS_END_MICROS + 5_000_000
                             ? Errand.random(random, names, random.nextInt(4) == 0 ? maxHoldMicros : 300_000)
                             : null,
-                    outcome -> {}));
+                    outcome -> seen.note(outcome)));
         }
         scheduler.after(3_000_000, this::injectFault);
     }
@@ -133,11 +141,6 @@ final class ClusterSimulation implements Servers, LogWitness {
         if (scheduler.nowMicros() < FAULTS_END_MICROS) {
             scheduler.after(random.nextInt(1_000_000), () -> changeVotersTowards(next));
         }
-    }
-
-    /** Returns the number of faults that hit a sole voter. */
-    int soleVictims() {
-        return soleVictims;
     }
 
     private void replaceOne() {
@@ -183,7 +186,7 @@ final class ClusterSimulation implements Servers, LogWitness {
             stop(node);
             start(node, new RaftDisk(), false);
             isReplacing = false;
-            replaced++;
+            seen.note(Event.NODE_REPLACED);
         } else {
             scheduler.after(ASK_AGAIN_MICROS, () -> addEmptyNode(node));
         }
@@ -214,16 +217,6 @@ final class ClusterSimulation implements Servers, LogWitness {
 
     private boolean othersHaveDisks(int node) {
         return Arrays.stream(logs).allMatch(log -> log == logs[node] || log.hasVote());
-    }
-
-    /** Returns the number of nodes that were replaced. */
-    int replaced() {
-        return replaced;
-    }
-
-    /** Returns the number of faults that hit a quiescent node. */
-    int quiescentVictims() {
-        return quiescentVictims;
     }
 
     /** Makes clients so rare that nodes become quiescent between their requests, and lets them hold locks longer. */
@@ -360,6 +353,13 @@ final class ClusterSimulation implements Servers, LogWitness {
         return this;
     }
 
+    /** Runs the simulation, and notes what has happened in it. */
+    void run(Occurrences occurrences) {
+        seen = occurrences;
+        run();
+        seen.noteIf(leased.stream().anyMatch(client -> client.locks() > 0), Event.LOCK_OF_LEASE);
+    }
+
     private boolean areDone() {
         return clients.stream().allMatch(SimulatedClient::isDone)
                 && leased.stream().allMatch(LeasedClient::isDone);
@@ -382,10 +382,10 @@ final class ClusterSimulation implements Servers, LogWitness {
         int node = victim >= 0 ? victim : random.nextInt(nodes.length);
         boolean all = victim < 0;
         if (nodes[node].isQuiescent()) {
-            quiescentVictims++;
+            seen.note(Event.FAULT_OF_QUIESCENT_NODE);
         }
         if (logs[node].isSoleVoter()) {
-            soleVictims++;
+            seen.note(Event.FAULT_OF_SOLE_VOTER);
         }
         switch (random.nextInt(all ? 11 : 7)) {
             case 0 -> freeze(node);
@@ -521,6 +521,7 @@ final class ClusterSimulation implements Servers, LogWitness {
             // This client is not part of the current run. It appears only in the log with which the simulation started.
             return;
         }
+        seen.note(Event.SESSION_LOST_WITH_NODE);
         if (node.serves(peer)) {
             throw new AssertionError("the locks of " + peer + " are free, and " + node.name + " has not cut it off");
         }
@@ -545,15 +546,5 @@ final class ClusterSimulation implements Servers, LogWitness {
             nodes[node].check();
             truth.compare(index, TableReplica.checksum(logs[node].machine().segments()));
         }
-    }
-
-    /** Returns the committed entries. */
-    List<RaftDisk.Entry> log() {
-        return truth.log();
-    }
-
-    /** Returns the number of locks that were granted to clients with leases. */
-    int leasedLocks() {
-        return leased.stream().mapToInt(LeasedClient::locks).sum();
     }
 }

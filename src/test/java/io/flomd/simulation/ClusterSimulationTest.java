@@ -1,7 +1,8 @@
 package io.flomd.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.flomd.simulation.ClientConversation.Outcome;
+import io.flomd.simulation.ClusterSimulation.Event;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import org.junit.jupiter.api.Test;
 
@@ -11,39 +12,42 @@ import org.junit.jupiter.api.Test;
 class ClusterSimulationTest {
     private static final int SIMULATIONS = 12;
 
+    private final Occurrences seen = new Occurrences();
+
     @Test
     void locksStaySafeUnderRandomFaultsWithThreeNodes() {
-        Seeds.checkEach(SIMULATIONS, random -> new ClusterSimulation(random, 3, -1).run());
+        Seeds.checkEach(SIMULATIONS, random -> new ClusterSimulation(random, 3, -1).run(seen));
+        seen.require(Outcome.GRANTED_LATER, Event.SESSION_LOST_WITH_NODE);
     }
 
     @Test
     void locksStaySafeUnderRandomFaultsWithFiveNodes() {
-        Seeds.checkEach(SIMULATIONS / 4, random -> new ClusterSimulation(random, 5, -1).run());
+        Seeds.checkEach(SIMULATIONS / 4, random -> new ClusterSimulation(random, 5, -1).run(seen));
+        seen.require(Outcome.GRANTED_LATER, Event.SESSION_LOST_WITH_NODE);
     }
 
     @Test
     void locksStaySafeUnderBriefAndFrequentFaults() {
         Seeds.checkEach(
                 SIMULATIONS / 4,
-                random -> new ClusterSimulation(random, 3, -1).withBriefFaults().run());
+                random -> new ClusterSimulation(random, 3, -1).withBriefFaults().run(seen));
+        seen.require(Outcome.GRANTED_LATER, Event.SESSION_LOST_WITH_NODE);
     }
 
     @Test
     void locksStaySafeWhileNodesHaveDifferentLeaseSettings() {
         Seeds.checkEach(
                 SIMULATIONS,
-                random -> new ClusterSimulation(random, 3, -1).reconfigure().run());
+                random -> new ClusterSimulation(random, 3, -1).reconfigure().run(seen));
+        seen.require(Outcome.GRANTED_LATER, Event.SESSION_LOST_WITH_NODE);
     }
 
     @Test
     void clientsWithLeasesKeepTheirLocksUnderRandomFaults() {
-        int[] locks = new int[1];
         Seeds.checkEach(
                 SIMULATIONS,
-                random -> locks[0] +=
-                        new ClusterSimulation(random, 3, -1).withLeases().run().leasedLocks());
-        System.out.println(locks[0] + " locks by leases, none lost");
-        assertThat(locks[0]).isPositive();
+                random -> new ClusterSimulation(random, 3, -1).withLeases().run(seen));
+        seen.require(Event.LOCK_OF_LEASE, Event.SESSION_LOST_WITH_NODE);
     }
 
     @Test
@@ -52,23 +56,21 @@ class ClusterSimulationTest {
                 SIMULATIONS,
                 random -> new ClusterSimulation(random, 3, random.nextInt(3))
                         .withWrongClock()
-                        .run());
+                        .run(seen));
+        seen.require(Outcome.GRANTED_LATER);
     }
 
     @Test
     void clientsOfHealthyNodesKeepTheirLocksWhenAnotherNodeFails() {
-        Seeds.checkEach(SIMULATIONS, random -> new ClusterSimulation(random, 3, random.nextInt(3)).run());
+        Seeds.checkEach(SIMULATIONS, random -> new ClusterSimulation(random, 3, random.nextInt(3)).run(seen));
+        seen.require(Outcome.GRANTED_LATER, Event.SESSION_LOST_WITH_NODE);
     }
 
     @Test
     void locksStaySafeWhileNodesAreReplaced() {
-        int[] replaced = new int[1];
         Seeds.checkEach(
                 SIMULATIONS,
-                random -> replaced[0] += new ClusterSimulation(random, 3, -1)
-                        .replaceNodes()
-                        .run()
-                        .replaced());
-        assertThat(replaced[0]).isPositive();
+                random -> new ClusterSimulation(random, 3, -1).replaceNodes().run(seen));
+        seen.require(Outcome.GRANTED_LATER, Event.NODE_REPLACED);
     }
 }

@@ -126,9 +126,4 @@ final class ClusterTruth {
     long nowMicros() {
         return table.nowMicros();
     }
-
-    /** Returns all committed entries, except the empty ones with which leaders start their terms. */
-    List<Entry> log() {
-        return entries.stream().filter(entry -> entry.bytes().length > 0).toList();
-    }
 }

@@ -1,14 +1,10 @@
 package io.flomd.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.flomd.table.LockTable;
 import io.flomd.testing.ChangedSource;
 import io.flomd.testing.ChangedSource.Change;
-import io.flomd.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,9 +26,6 @@ class ClusterUpgradeTest {
         List<Change> changes = new ArrayList<>();
         changes.add(Change.value("src/main/java/io/flomd/table/LockTable.java", "NEWEST_LEVEL", NEXT));
         USERS.forEach(path -> changes.add(Change.none(path)));
-        LongFunction<String> simulation = SeededCluster.UPGRADED.of(new ChangedSource(changes));
-        for (long seed = 0; seed < Seeds.runs(SIMULATIONS); seed++) {
-            assertThat(simulation.apply(seed)).as("seed %s", seed).isNull();
-        }
+        SeededCluster.UPGRADED.check(new ChangedSource(changes), SIMULATIONS);
     }
 }

@@ -1,12 +1,8 @@
 package io.flomd.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.flomd.testing.ChangedSource;
 import io.flomd.testing.ChangedSource.Change;
-import io.flomd.testing.Seeds;
 import java.util.List;
-import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -44,9 +40,6 @@ class DeferredWorkTest {
 
     @Test
     void clusterStaysConsistentWhenLockTableDefersMostOfItsWork() throws ReflectiveOperationException {
-        LongFunction<String> simulation = SeededCluster.WITH_FAULTS.of(small);
-        for (long seed = 0; seed < Seeds.runs(CLUSTERS); seed++) {
-            assertThat(simulation.apply(seed)).as("seed %s", seed).isNull();
-        }
+        SeededCluster.WITH_FAULTS.check(small, CLUSTERS);
     }
 }

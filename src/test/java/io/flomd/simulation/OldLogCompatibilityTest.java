@@ -1,6 +1,9 @@
 package io.flomd.simulation;
 
+import io.flomd.simulation.ClientConversation.Outcome;
+import io.flomd.simulation.ClusterSimulation.Event;
 import io.flomd.simulation.RaftDisk.Entry;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +21,8 @@ class OldLogCompatibilityTest {
     private static final Path LOG = Path.of("src/test/resources/golden/cluster-log-level-1.txt");
     private static final int SIMULATIONS = 20;
 
+    private final Occurrences seen = new Occurrences();
+
     @Test
     void clusterStaysConsistentWhenStartedFromRaftLogOfOlderRelease() throws IOException {
         List<Entry> log = Files.readAllLines(LOG, StandardCharsets.US_ASCII).stream()
@@ -27,6 +32,7 @@ class OldLogCompatibilityTest {
                 .toList();
         Seeds.checkEach(
                 SIMULATIONS,
-                random -> new ClusterSimulation(random, 3, -1).continueLog(log).run());
+                random -> new ClusterSimulation(random, 3, -1).continueLog(log).run(seen));
+        seen.require(Outcome.GRANTED_LATER, Event.SESSION_LOST_WITH_NODE);
     }
 }

@@ -2,8 +2,11 @@ package io.flomd.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.simulation.ClientConversation.Outcome;
+import io.flomd.simulation.ClusterSimulation.Event;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.LockLimits;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.util.Arrays;
@@ -25,6 +28,7 @@ class QuiescenceTest {
     private final ScriptedCluster cluster = new ScriptedCluster(new Random(1), NODES, LockLimits.INITIAL);
     private final ClusterNode[] nodes = cluster.nodes;
     private final RaftLinks links = cluster.links;
+    private final Occurrences seen = new Occurrences();
 
     @Test
     void writesFewLogEntriesAndStaysReadyWhenIdle() {
@@ -74,7 +78,8 @@ class QuiescenceTest {
                 24,
                 random -> new ClusterSimulation(random, NODES, -1)
                         .withRareClients()
-                        .run());
+                        .run(seen));
+        seen.require(Outcome.GRANTED_AT_ONCE, Event.FAULT_OF_QUIESCENT_NODE);
     }
 
     @Test
@@ -83,18 +88,15 @@ class QuiescenceTest {
                 24,
                 random -> new ClusterSimulation(random, NODES, random.nextInt(NODES))
                         .withRareClients()
-                        .run());
+                        .run(seen));
+        seen.require(Outcome.GRANTED_AT_ONCE, Event.FAULT_OF_QUIESCENT_NODE);
     }
 
     @Test
     void clientsNeverRelyOnLostLockWhenIdleClusterUsesRandomFeatures() {
-        int[] quiescentVictims = new int[1];
-        Seeds.checkEach(
-                48,
-                random ->
-                        quiescentVictims[0] += withRandomFeatures(random).run().quiescentVictims());
+        Seeds.checkEach(48, random -> withRandomFeatures(random).run(seen));
 
-        assertThat(quiescentVictims[0]).isPositive();
+        seen.require(Outcome.GRANTED_AT_ONCE, Event.FAULT_OF_QUIESCENT_NODE, Event.LOCK_OF_LEASE);
     }
 
     private static ClusterSimulation withRandomFeatures(Random random) {

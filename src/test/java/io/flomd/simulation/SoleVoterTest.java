@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockSession;
 import io.flomd.engine.Validity;
+import io.flomd.simulation.ClientConversation.Outcome;
+import io.flomd.simulation.ClusterSimulation.Event;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockEffect;
@@ -12,6 +14,7 @@ import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Wish;
 import java.time.Duration;
@@ -33,6 +36,8 @@ class SoleVoterTest {
     private static final Duration MOMENT = Duration.ofSeconds(3);
 
     private final List<LockEffect> ofWaiter = new ArrayList<>();
+    private final Occurrences seen = new Occurrences();
+
     private ScriptedCluster cluster;
     private ClusterNode server;
 
@@ -133,14 +138,11 @@ class SoleVoterTest {
 
     @Test
     void locksStaySafeUnderRandomFaultsWhileClusterShrinksToOneVoterAndGrows() {
-        int[] victims = new int[1];
         Seeds.checkEach(24, random -> {
             ClusterSimulation simulation = new ClusterSimulation(random, 3, -1).changeVoters();
-            victims[0] += (random.nextBoolean() ? simulation.withLeases() : simulation.withRareClients())
-                    .run()
-                    .soleVictims();
+            (random.nextBoolean() ? simulation.withLeases() : simulation.withRareClients()).run(seen);
         });
-        assertThat(victims[0]).isPositive();
+        seen.require(Outcome.GRANTED_AT_ONCE, Event.LOCK_OF_LEASE, Event.FAULT_OF_SOLE_VOTER);
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Wish;
@@ -42,6 +43,8 @@ class CommandCodecTest {
 
     private static final AcquireOptions OPTIONS =
             new AcquireOptions(AcquireOptions.MAX_PRIORITY, "deploy", "phone1", "for a demo", true, 7);
+
+    private final Occurrences seen = new Occurrences();
 
     /** Returns one command of each kind, with extreme values in its fields. */
     static List<LockCommand> oneOfEachKind() {
@@ -266,9 +269,12 @@ class CommandCodecTest {
             try {
                 LockCommand read = CommandCodec.read(bytes);
                 assertThat(CommandCodec.read(CommandCodec.write(read))).isEqualTo(read);
+                seen.note("decoded");
             } catch (IllegalArgumentException refused) {
                 assertThat(refused).hasMessageMatching("(?s).+");
+                seen.note("rejected");
             }
         });
+        seen.require("decoded", "rejected");
     }
 }

@@ -10,6 +10,7 @@ import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
@@ -30,6 +31,8 @@ class CommandStreamsTest {
     private static final int NODES = 8;
     private static final String[] NAMES = {"a", "/x", "/x/y", "n[3]", "r.g", "_S_s[2]", "_t_%S#f[2]"};
     private static final LockLimits LIMITS = TestLimits.of(5, 4, 4, 1, 50);
+
+    private final Occurrences seen = new Occurrences();
 
     /** Commands of one session, and how many of them were applied. */
     private static final class Stream {
@@ -58,10 +61,11 @@ class CommandStreamsTest {
 
     @Test
     void appliesEachCommandOnceAndInOrderOverUnreliableLinks() {
-        Seeds.checkEach(SEEDS, CommandStreamsTest::compare);
+        Seeds.checkEach(SEEDS, this::compare);
+        seen.require(Occurrences.LATE_GRANT, "a duplicate", "an early command");
     }
 
-    private static void compare(Random random) {
+    private void compare(Random random) {
         List<Stream> streams = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
             addStreams(node, random, streams);
@@ -76,11 +80,13 @@ class CommandStreamsTest {
                 continue;
             }
             if (place == stream.taken && !stream.ended) {
-                List<LockEffect> effects = table.apply(arrived);
+                List<LockEffect> effects = seen.apply(table, arrived);
                 assertThat(effects).isEqualTo(clean.apply(arrived));
                 stream.taken++;
                 noteEnds(effects, streams);
             } else {
+                seen.noteIf(place < stream.taken, "a duplicate");
+                seen.noteIf(place > stream.taken, "an early command");
                 byte[] before = WholeTable.snapshot(table);
                 assertThat(table.apply(arrived)).as("effects of %s", arrived).isEmpty();
                 assertThat(WholeTable.snapshot(table)).as("after %s", arrived).isEqualTo(before);

@@ -13,6 +13,7 @@ import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundInvariants;
 import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Test;
 class CompoundPropertiesTest {
     private static final int TRACES = 300;
 
+    private final Occurrences seen = new Occurrences();
+
     @Test
     void keepsTableConsistentUnderRandomRequestsThatUseAllOptions() {
         Seeds.check(TRACES, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
@@ -40,10 +43,11 @@ class CompoundPropertiesTest {
         Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
             List<LockCommand> steps = new ArrayList<>(trace.steps());
             steps.add(steps.size() / 2, new LockCommand.RaiseLevel(LockTable.LEVEL_4, 0));
-            checkWithReplica(
-                    new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps),
-                    new LockTable(LockTable.LEVEL_3, trace.limits(), TableZone.UTC, trace.firstToken()));
+            LockTable table = new LockTable(LockTable.LEVEL_3, trace.limits(), TableZone.UTC, trace.firstToken());
+            checkWithReplica(new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps), table);
+            seen.noteIf(table.level() == LockTable.LEVEL_4, "an upgrade");
         });
+        seen.require("an upgrade");
     }
 
     @Test
@@ -59,6 +63,7 @@ class CompoundPropertiesTest {
             for (LockCommand command : withLosses.commands()) {
                 List<LockEffect> effects = table.apply(command);
                 if (command instanceof LockCommand.LoseSessions lost) {
+                    seen.noteIf(effects.stream().anyMatch(LockEffect.WaitEnded.class::isInstance), "a lost waiter");
                     assertThat(waiters(table))
                             .noneMatch(waiter -> waiter.session().nodeId() == lost.nodeId());
                     assertThat(effects)
@@ -68,6 +73,7 @@ class CompoundPropertiesTest {
                 }
             }
         });
+        seen.require("a lost waiter");
     }
 
     /** The other tests would prove little if their traces never reached these cases. */
@@ -156,12 +162,14 @@ class CompoundPropertiesTest {
                 List<LockEffect> effects = table.apply(command);
                 for (LockEffect effect : effects) {
                     if (effect instanceof LockEffect.Refused refused && refused.refusal() == Refusal.DEADLOCK) {
+                        seen.note(Refusal.DEADLOCK);
                         assertStuck(WholeTable.restore(before), refused, invariants);
                     }
                 }
                 invariants.check(command, effects, WholeTable.view(table), table.hasOverdueWork());
             }
         });
+        seen.require(Refusal.DEADLOCK);
     }
 
     private static void assertStuck(LockTable table, LockEffect.Refused victim, CompoundInvariants invariants) {
@@ -198,6 +206,7 @@ class CompoundPropertiesTest {
             Consumer<LockCommand> apply = command ->
                     invariants.check(command, table.apply(command), WholeTable.view(table), table.hasOverdueWork());
             trace.commands().forEach(apply);
+            seen.noteIf(!waiters(table).isEmpty(), "a waiter at the end of a trace");
             for (int round = 0; round < 200 && !waiters(table).isEmpty(); round++) {
                 holders(table).stream().filter(invariants::isGranted).forEach(holder -> apply.accept(revoke(holder)));
                 for (LockView.Waiter waiter : WholeTable.view(table).awaitingCreation()) {
@@ -211,6 +220,7 @@ class CompoundPropertiesTest {
             }
             assertThat(waiters(table)).isEmpty();
         });
+        seen.require("a waiter at the end of a trace");
     }
 
     private static LockCommand revoke(LockView.Holder holder) {

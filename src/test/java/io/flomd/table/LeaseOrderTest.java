@@ -17,6 +17,7 @@ import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import java.util.ArrayList;
@@ -38,6 +39,8 @@ class LeaseOrderTest {
     private static final LeaseKey ANNA = new LeaseKey(1L << 5, 1);
     private static final SessionInfo CLIENT = new SessionInfo("http", "192.0.2.1:4711", null, 0);
     private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
+
+    private final Occurrences seen = new Occurrences();
 
     /** Commands that a client may send for one lease. */
     private static List<LockCommand> conversation() {
@@ -99,6 +102,7 @@ class LeaseOrderTest {
             requireOneGrantForEachRequest(table, order);
             assertThat(table.sessions.all()).isEmpty();
         });
+        seen.require(LeaseStatus.HELD);
     }
 
     /** Repeats commands of random clients at any time. */
@@ -108,6 +112,7 @@ class LeaseOrderTest {
             LockTable table = trace.newTable();
             requireOneGrantForEachRequest(table, doubled(trace));
         });
+        seen.require(LeaseStatus.HELD, Occurrences.LATE_GRANT);
     }
 
     private static List<LockCommand> doubled(Trace trace) {
@@ -127,10 +132,10 @@ class LeaseOrderTest {
         return commands;
     }
 
-    private static void requireOneGrantForEachRequest(LockTable table, List<LockCommand> commands) {
+    private void requireOneGrantForEachRequest(LockTable table, List<LockCommand> commands) {
         Map<SessionId, Set<Long>> granted = new HashMap<>();
         for (LockCommand command : commands) {
-            for (LockEffect effect : table.apply(command)) {
+            for (LockEffect effect : seen.apply(table, command)) {
                 if (effect instanceof LockEffect.Granted grant
                         && grant.session().isLease()) {
                     assertThat(granted.computeIfAbsent(grant.session(), none -> new HashSet<>())

@@ -1,18 +1,20 @@
 package io.flomd.table;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.flomd.resource.ResourceType;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockView;
 import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionEnd;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.LockInvariants;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.ReferenceLockTable;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
@@ -38,20 +40,25 @@ class LockTableModelTest {
     private static final int TRACES_OF_MANY = 1;
     private static final int TRACES_ANYWHERE = 700;
 
+    private final Occurrences seen = new Occurrences();
+
     @Test
     void matchesReferenceModelOnRandomCommands() {
-        Seeds.check(MIXED_TRACES, Traces::mixed, LockTableModelTest::agreesWithReference);
+        Seeds.check(MIXED_TRACES, Traces::mixed, this::agreesWithReference);
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     /** {@code -Dseeds=100000} runs sixteen million commands. */
     @Test
     void matchesReferenceModelWhenClientsUseLeases() {
-        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, LockTableModelTest::agreesWithReference);
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, this::agreesWithReference);
+        seen.require(LeaseStatus.HELD, LockEffect.Kept.class, SessionEnd.EXPIRED);
     }
 
     @Test
     void matchesReferenceModelAfterClusterRecovery() {
-        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableModelTest::agreesWithReference);
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, this::agreesWithReference);
+        seen.require(Occurrences.LEASE_ENDED_BY_RECOVERY);
     }
 
     @Test
@@ -59,11 +66,12 @@ class LockTableModelTest {
         Seeds.check(
                 TRACES_WITH_LEASES,
                 random -> LeaseTraces.withDeliveries(LeaseTraces.withRecoveries(random), random),
-                LockTableModelTest::agreesWithReference);
+                this::agreesWithReference);
         Seeds.check(
                 TRACES_WITH_LEASES,
                 random -> LeaseTraces.withDeliveries(CompoundTraces.of(random), random),
-                LockTableModelTest::agreesOnCompoundRequests);
+                this::agreesOnCompoundRequests);
+        seen.require(Occurrences.UNCONFIRMED_DELIVERY, LockEffect.Kept.class);
     }
 
     @Test
@@ -71,11 +79,12 @@ class LockTableModelTest {
         Seeds.check(
                 TRACES_WITH_LEASES,
                 random -> LeaseTraces.withCrashes(LeaseTraces.mixed(random), random),
-                LockTableModelTest::agreesWithReference);
+                this::agreesWithReference);
         Seeds.check(
                 TRACES_WITH_LEASES,
                 random -> LeaseTraces.withCrashes(CompoundTraces.of(random), random),
-                LockTableModelTest::agreesOnCompoundRequests);
+                this::agreesOnCompoundRequests);
+        seen.require(SessionEnd.CRASHED);
     }
 
     @Test
@@ -94,17 +103,20 @@ class LockTableModelTest {
                 }
             }
         });
+        seen.require(SessionEnd.NODE_LOST);
     }
 
     @ParameterizedTest
     @EnumSource(ResourceType.class)
     void matchesReferenceModelForEachResourceType(ResourceType type) {
-        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), LockTableModelTest::agreesWithReference);
+        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), this::agreesWithReference);
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     @Test
     void matchesReferenceModelWhenQueuesAreLong() {
-        Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableModelTest::agreesWithReference);
+        Seeds.check(CROWDED_TRACES, Traces::crowded, this::agreesWithReference);
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     @Test
@@ -113,26 +125,28 @@ class LockTableModelTest {
             LockTable table = trace.newTable();
             ReferenceLockTable reference = trace.newReference();
             for (LockCommand command : trace.commands()) {
-                assertEquals(reference.apply(command), table.apply(command), () -> "effects of " + command);
+                assertEquals(reference.apply(command), seen.apply(table, command), () -> "effects of " + command);
                 assertEquals(reference.view(), WholeTable.view(table), () -> "view after " + command);
             }
             trace.closing().forEach(table::apply);
             assertEquals(0, table.bytes(), "bytes are left");
         });
+        seen.require(Occurrences.LATE_GRANT, Refusal.REPLACED);
     }
 
     @Test
     void matchesReferenceModelOnRandomRequestsThatCombineAllOptions() {
-        Seeds.check(COMPOUND_TRACES, CompoundTraces::of, LockTableModelTest::agreesOnCompoundRequests);
+        Seeds.check(COMPOUND_TRACES, CompoundTraces::of, this::agreesOnCompoundRequests);
+        seen.require(LockEffect.AllGranted.class, LockEffect.Downgraded.class, Refusal.PARENT_ENDED);
     }
 
-    private static void agreesOnCompoundRequests(Trace trace) {
+    private void agreesOnCompoundRequests(Trace trace) {
         LockTable table = trace.newTable();
         ReferenceLockTable reference = trace.newReference();
         List<LockCommand> commands = new ArrayList<>(trace.commands());
         commands.addAll(trace.closing());
         for (LockCommand command : commands) {
-            List<LockEffect> effects = table.apply(command).stream()
+            List<LockEffect> effects = seen.apply(table, command).stream()
                     .map(LockTableModelTest::withoutExplanation)
                     .toList();
             assertEquals(reference.apply(command), effects, () -> "effects of " + command);
@@ -159,22 +173,14 @@ class LockTableModelTest {
 
     @Test
     void matchesReferenceModelWhenManyDeadlinesAreDue() {
-        Seeds.check(TRACES_OF_MANY, Traces::many, LockTableModelTest::agreesWithReference);
+        Seeds.check(TRACES_OF_MANY, Traces::many, this::agreesWithReference);
+        seen.require(Occurrences.OVERDUE_WORK);
     }
 
     @Test
     void tableMatchesReferenceModelWhenOneClientAddressUsesTooManyResources() {
-        AtomicLong refused = new AtomicLong();
-        Seeds.check(TRACES_PER_TYPE, Traces::ofSources, trace -> {
-            LockTable table = trace.newTable();
-            trace.commands()
-                    .forEach(command -> refused.addAndGet(table.apply(command).stream()
-                            .filter(effect -> effect instanceof LockEffect.Refused refusal
-                                    && refusal.refusal() == Refusal.TOO_MANY_RESOURCES_OF_SOURCE)
-                            .count()));
-            agreesWithReference(trace);
-        });
-        assertTrue(refused.get() > 0, "no source had too many resources");
+        Seeds.check(TRACES_PER_TYPE, Traces::ofSources, this::agreesWithReference);
+        seen.require(Refusal.TOO_MANY_RESOURCES_OF_SOURCE);
     }
 
     /** {@code -Dseeds=45000} runs two million commands. */
@@ -189,9 +195,10 @@ class LockTableModelTest {
         });
         System.out.printf(
                 "model: %,d commands in %d time zones by Java %s%n", commands.get(), zones.size(), Runtime.version());
+        seen.require(Occurrences.LATE_GRANT);
     }
 
-    private static void agreesWithReference(Trace trace) {
+    private void agreesWithReference(Trace trace) {
         LockTable table = trace.newTable();
         ReferenceLockTable reference = trace.newReference();
         LockInvariants invariants = new LockInvariants(trace.limits(), trace.zone());
@@ -206,10 +213,10 @@ class LockTableModelTest {
         assertEquals(Long.MAX_VALUE, table.nextDeadlineMicros(), "a deadline is left");
     }
 
-    private static void applyToBoth(
+    private void applyToBoth(
             LockCommand command, LockTable table, ReferenceLockTable reference, LockInvariants invariants) {
         List<LockEffect> expected = reference.apply(command);
-        List<LockEffect> effects = table.apply(command);
+        List<LockEffect> effects = seen.apply(table, command);
         LockView view = WholeTable.view(table);
         assertEquals(expected, effects, () -> "effects of " + command);
         assertEquals(reference.view(), view, () -> "view after " + command);

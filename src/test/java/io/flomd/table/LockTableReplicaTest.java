@@ -4,8 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.flomd.resource.ResourceType;
+import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.Refusal;
+import io.flomd.table.model.SessionEnd;
 import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
@@ -26,19 +31,24 @@ class LockTableReplicaTest {
     private static final int TRACES_OF_MANY = 1;
     private static final int TRACES_ANYWHERE = 150;
 
+    private final Occurrences seen = new Occurrences();
+
     @Test
     void restoredTableRespondsToRandomCommandsExactlyLikeOriginalTable() {
-        Seeds.check(MIXED_TRACES, Traces::mixed, LockTableReplicaTest::survivesRestoring);
+        Seeds.check(MIXED_TRACES, Traces::mixed, this::survivesRestoring);
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     @Test
     void restoredTableMatchesOriginalWhenClientsUseLeases() {
-        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, LockTableReplicaTest::survivesRestoring);
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::mixed, this::survivesRestoring);
+        seen.require(LeaseStatus.HELD, LockEffect.Kept.class);
     }
 
     @Test
     void restoredTableMatchesOriginalAfterClusterRecovery() {
-        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, LockTableReplicaTest::survivesRestoring);
+        Seeds.check(TRACES_WITH_LEASES, LeaseTraces::withRecoveries, this::survivesRestoring);
+        seen.require(Occurrences.LEASE_ENDED_BY_RECOVERY);
     }
 
     @Test
@@ -46,7 +56,8 @@ class LockTableReplicaTest {
         Seeds.check(
                 TRACES_WITH_LEASES,
                 random -> LeaseTraces.withDeliveries(LeaseTraces.mixed(random), random),
-                LockTableReplicaTest::survivesRestoring);
+                this::survivesRestoring);
+        seen.require(Occurrences.UNCONFIRMED_DELIVERY);
     }
 
     @Test
@@ -54,40 +65,46 @@ class LockTableReplicaTest {
         Seeds.check(
                 TRACES_WITH_LEASES,
                 random -> LeaseTraces.withCrashes(LeaseTraces.mixed(random), random),
-                LockTableReplicaTest::survivesRestoring);
+                this::survivesRestoring);
+        seen.require(SessionEnd.CRASHED);
     }
 
     @Test
     void restoredTableMatchesOriginalWhenRequestsHaveOptions() {
-        Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, LockTableReplicaTest::survivesRestoring);
+        Seeds.check(TRACES_WITH_OPTIONS, LeaseTraces::withOptions, this::survivesRestoring);
+        seen.require(Occurrences.LATE_GRANT, Refusal.REPLACED);
     }
 
     @ParameterizedTest
     @EnumSource(ResourceType.class)
     void restoredTableMatchesOriginalForEachResourceType(ResourceType type) {
-        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), LockTableReplicaTest::survivesRestoring);
+        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), this::survivesRestoring);
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     @Test
     void restoresIdenticalTableFromSnapshotWhenWaitQueuesAreLong() {
-        Seeds.check(CROWDED_TRACES, Traces::crowded, LockTableReplicaTest::survivesRestoring);
+        Seeds.check(CROWDED_TRACES, Traces::crowded, this::survivesRestoring);
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     @Test
     void restoresTableCorrectlyFromSnapshotWhenManyDeadlinesAreDueAtOnce() {
-        Seeds.check(TRACES_OF_MANY, Traces::many, LockTableReplicaTest::survivesRestoring);
+        Seeds.check(TRACES_OF_MANY, Traces::many, this::survivesRestoring);
+        seen.require(Occurrences.OVERDUE_WORK);
     }
 
     @Test
     void restoredTableMatchesOriginalInAllTimeZones() {
-        Seeds.check(TRACES_ANYWHERE, Traces::anywhere, LockTableReplicaTest::survivesRestoring);
+        Seeds.check(TRACES_ANYWHERE, Traces::anywhere, this::survivesRestoring);
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     /**
      * Restores the replica from a snapshot before some of the commands. Whether it does so depends on the command
      * itself, not on its position, so that a failing trace still fails after it has been shrunk.
      */
-    private static void survivesRestoring(Trace trace) {
+    private void survivesRestoring(Trace trace) {
         LockTable original = trace.newTable();
         LockTable replica = trace.newTable();
         for (LockCommand command : trace.commands()) {
@@ -102,8 +119,8 @@ class LockTableReplicaTest {
         }
     }
 
-    private static void assertSame(LockTable original, LockTable replica, LockCommand command) {
-        assertEquals(original.apply(command), replica.apply(command), () -> "effects of " + command);
+    private void assertSame(LockTable original, LockTable replica, LockCommand command) {
+        assertEquals(seen.apply(original, command), replica.apply(command), () -> "effects of " + command);
         assertEquals(original.nextDeadlineMicros(), replica.nextDeadlineMicros(), () -> "deadline after " + command);
         assertEquals(
                 original.nextLeaseDeadlineMicros(),

@@ -8,6 +8,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
@@ -17,6 +18,7 @@ import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.TestLimits;
 import io.flomd.testing.Trace;
@@ -37,31 +39,37 @@ class MemoryAccountTest {
     private static final int MIXED_TRACES = 1_000;
     private static final int TRACES_PER_TYPE = 200;
 
+    private final Occurrences seen = new Occurrences();
+
     @Test
     void staysWithinMemoryLimitOnRandomCommands() {
-        Seeds.check(MIXED_TRACES, Traces::mixed, MemoryAccountTest::staysWithinItsLimit);
+        Seeds.check(MIXED_TRACES, Traces::mixed, this::staysWithinItsLimit);
+        seen.require(Refusal.TABLE_FULL, Occurrences.LATE_GRANT);
     }
 
     @Test
     void staysWithinMemoryLimitWhenClientsUseLeases() {
-        Seeds.check(MIXED_TRACES, LeaseTraces::mixed, MemoryAccountTest::staysWithinItsLimit);
+        Seeds.check(MIXED_TRACES, LeaseTraces::mixed, this::staysWithinItsLimit);
+        seen.require(Refusal.TABLE_FULL, LeaseStatus.HELD);
     }
 
     @ParameterizedTest
     @EnumSource(ResourceType.class)
     void staysWithinMemoryLimitForEachResourceType(ResourceType type) {
-        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), MemoryAccountTest::staysWithinItsLimit);
+        Seeds.check(TRACES_PER_TYPE, random -> Traces.of(type, random), this::staysWithinItsLimit);
+        seen.require(Refusal.TABLE_FULL, Occurrences.LATE_GRANT);
     }
 
     /**
      * Uses a memory limit that many traces reach. The limit is derived from the trace, so that a shrunk trace still
      * fails.
      */
-    private static void staysWithinItsLimit(Trace trace) {
+    private void staysWithinItsLimit(Trace trace) {
         long limit = 4_000 + trace.firstToken() * 20;
         LockTable table = new LockTable(within(limit, trace.limits()), ZoneTables.of(trace.zone()), trace.firstToken());
         for (LockCommand command : trace.commands()) {
-            table.apply(
+            seen.apply(
+                    table,
                     command instanceof LockCommand.Configure configure
                             ? new LockCommand.Configure(
                                     configure.version(),

@@ -10,6 +10,7 @@ import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.ReferenceLockTable;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
@@ -31,6 +32,7 @@ class PathLockFairnessTest {
     private static final SessionId OTHER = new SessionId(0, 3);
 
     private final SessionCommands commands = new SessionCommands();
+    private final Occurrences seen = new Occurrences();
 
     @Test
     void waitersFarBackInLongQueueAreNotProtectedFromOvertaking() {
@@ -70,14 +72,15 @@ class PathLockFairnessTest {
                         reference);
             }
         });
+        seen.require(Occurrences.LATE_GRANT, LockEffect.Refused.class);
     }
 
     private static String path(Random random) {
         return "/a/" + random.nextInt(40) + "/" + random.nextInt(10);
     }
 
-    private static void applyToBoth(LockCommand command, LockTable table, ReferenceLockTable reference) {
-        assertThat(table.apply(command)).isEqualTo(reference.apply(command));
+    private void applyToBoth(LockCommand command, LockTable table, ReferenceLockTable reference) {
+        assertThat(seen.apply(table, command)).isEqualTo(reference.apply(command));
     }
 
     /**

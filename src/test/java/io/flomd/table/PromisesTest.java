@@ -16,6 +16,7 @@ import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Wish;
@@ -33,6 +34,8 @@ class PromisesTest {
     private static final SessionInfo INFO = new SessionInfo("tcp", "client", null, 0);
     private static final LeaseKey KEY = new LeaseKey(1 << 10, 1);
     private static final LeaseKey OTHER = new LeaseKey(2 << 10, 2);
+
+    private final Occurrences seen = new Occurrences();
 
     private LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 10), TableZone.UTC, 1);
     private long sessions;
@@ -199,6 +202,7 @@ class PromisesTest {
                 }
             }
         });
+        seen.require("a promise to a lease", "a promise to a connection", "a resumption", Occurrences.LATE_GRANT);
     }
 
     private void promiseAfter(LockCommand command, LockTable original, List<LockCommand> resumptions, Random random) {
@@ -217,9 +221,13 @@ class PromisesTest {
     }
 
     private void check(LockTable original, LockCommand command) {
-        List<LockEffect> effects = original.apply(command);
+        List<LockEffect> effects = seen.apply(original, command);
         assertThat(apply(command)).as("%s on a restored table", command).isEqualTo(effects);
         for (LockEffect effect : effects) {
+            if (effect instanceof LockEffect.Promised promised) {
+                seen.note(promised.session().isLease() ? "a promise to a lease" : "a promise to a connection");
+            }
+            seen.noteIf(effect instanceof LockEffect.Resumed resumed && resumed.refusal() == null, "a resumption");
             Session session = effect instanceof LockEffect.Granted ? original.sessions.get(effect.session()) : null;
             // Deadlines that were due are handled before the promise.
             assertThat(session != null && session.isAbsent() && !(command instanceof LockCommand.MakePromise))

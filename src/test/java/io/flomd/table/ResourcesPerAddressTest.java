@@ -8,10 +8,12 @@ import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.Refusal;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
@@ -28,6 +30,8 @@ class ResourcesPerAddressTest {
 
     private LockTable table = new LockTable(LIMITS, TableZone.UTC, 1);
     private final SessionCommands commands = new SessionCommands();
+    private final Occurrences seen = new Occurrences();
+
     private long lastSession;
     private long nowMicros;
 
@@ -99,11 +103,12 @@ class ResourcesPerAddressTest {
             LockTable whole = trace.newTable();
             LockTable restored = trace.newTable();
             for (LockCommand command : trace.commands()) {
-                assertThat(restored.apply(command)).isEqualTo(whole.apply(command));
+                assertThat(restored.apply(command)).isEqualTo(seen.apply(whole, command));
                 restored = WholeTable.restore(WholeTable.snapshot(restored));
             }
             assertThat(WholeTable.snapshot(restored)).isEqualTo(WholeTable.snapshot(whole));
         });
+        seen.require(Refusal.TOO_MANY_RESOURCES_OF_SOURCE);
     }
 
     private SessionId open(String transport, String peer) {

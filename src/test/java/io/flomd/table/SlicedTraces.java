@@ -3,10 +3,13 @@ package io.flomd.table;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.SessionEnd;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
 import io.flomd.testing.LockInvariants;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
@@ -20,15 +23,18 @@ public final class SlicedTraces implements Runnable {
     private static final int TRACES = 600;
     private static final int MAX_TICKS = 10_000;
 
+    private final Occurrences seen = new Occurrences();
+
     @Override
     public void run() {
-        Seeds.check(TRACES, Traces::mixed, SlicedTraces::check);
-        Seeds.check(TRACES, LeaseTraces::mixed, SlicedTraces::check);
-        Seeds.check(TRACES / 10, Traces::crowded, SlicedTraces::check);
+        Seeds.check(TRACES, Traces::mixed, this::check);
+        Seeds.check(TRACES, LeaseTraces::mixed, this::check);
+        Seeds.check(TRACES / 10, Traces::crowded, this::check);
+        seen.require(Occurrences.OVERDUE_WORK, Occurrences.LATE_GRANT, LeaseStatus.HELD, SessionEnd.NODE_LOST);
         Seeds.check(TRACES / 4, CompoundTraces::withDeadlocks, CompoundPropertiesTest::checkWithReplica);
     }
 
-    private static void check(Trace trace) {
+    private void check(Trace trace) {
         LockTable table = trace.newTable();
         LockTable replica = trace.newTable();
         LockInvariants invariants = new LockInvariants(trace.limits(), trace.zone());
@@ -56,8 +62,8 @@ public final class SlicedTraces implements Runnable {
         LockInvariants.checkEmpty(WholeTable.view(table));
     }
 
-    private static void apply(LockCommand command, LockTable table, LockTable replica, LockInvariants invariants) {
-        var effects = table.apply(command);
+    private void apply(LockCommand command, LockTable table, LockTable replica, LockInvariants invariants) {
+        var effects = seen.apply(table, command);
         invariants.check(command, effects, WholeTable.view(table), name -> DueResources.isDue(table, name));
         assertEquals(effects, replica.apply(command), () -> "effects of the restored table at " + command);
     }
@@ -66,7 +72,7 @@ public final class SlicedTraces implements Runnable {
      * Applies ticks until the table has no overdue work, and then checks that none of the remaining waiters could be
      * granted.
      */
-    private static void catchUp(long nowMicros, LockTable table, LockTable replica, LockInvariants invariants) {
+    private void catchUp(long nowMicros, LockTable table, LockTable replica, LockInvariants invariants) {
         for (int ticks = 0; table.hasOverdueWork(); ticks++) {
             if (ticks == MAX_TICKS) {
                 throw new AssertionError("there is no end of what is due: " + WholeTable.view(table));

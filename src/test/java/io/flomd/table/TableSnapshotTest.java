@@ -13,6 +13,7 @@ import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.TestLimits;
@@ -34,6 +35,7 @@ class TableSnapshotTest {
 
     private final LockTable table = new LockTable(WIDE, TableZone.UTC, 1);
     private final SessionCommands commands = new SessionCommands();
+    private final Occurrences seen = new Occurrences();
 
     @Test
     void restoresLargeTableFromSnapshotThatIsSplitIntoSmallSegments() {
@@ -165,8 +167,10 @@ class TableSnapshotTest {
                 LockTable.restore(List.of(Segment.of(body)).iterator());
             } catch (IllegalArgumentException refused) {
                 assertThat(refused).hasMessageMatching("(?s).+");
+                seen.note("rejected");
             }
         });
+        seen.require("rejected");
     }
 
     private void fill(int resources) {

@@ -8,6 +8,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LockCommand;
+import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockPage;
 import io.flomd.table.model.LockView;
@@ -17,6 +18,7 @@ import io.flomd.table.model.ViewCursor;
 import io.flomd.table.model.ViewQuery;
 import io.flomd.table.model.ViewQuery.Part;
 import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import io.flomd.testing.Trace;
@@ -34,10 +36,12 @@ class TableViewTest {
 
     private final LockTable table = new LockTable(LockLimits.INITIAL, TableZone.UTC, 1);
     private final SessionCommands commands = new SessionCommands();
+    private final Occurrences seen = new Occurrences();
 
     @Test
     void filteredViewsAreConsistentWithFullView() {
-        Seeds.check(TRACES, Traces::mixed, TableViewTest::partsAgreeWithTheWhole);
+        Seeds.check(TRACES, Traces::mixed, this::partsAgreeWithTheWhole);
+        seen.require(Occurrences.LATE_GRANT, LockEffect.AwaitsCreation.class);
     }
 
     @Test
@@ -102,10 +106,10 @@ class TableViewTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    private static void partsAgreeWithTheWhole(Trace trace) {
+    private void partsAgreeWithTheWhole(Trace trace) {
         LockTable table = trace.newTable();
         for (LockCommand command : trace.commands()) {
-            table.apply(command);
+            seen.apply(table, command);
             checkParts(table);
             checkCounts(table);
         }

@@ -9,6 +9,7 @@ import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.TestLimits;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ class WaitQueueTest {
             new TableState(LockTable.NEWEST_LEVEL, TestLimits.of(1, 1, 1, MAX_OVERTAKES, 1), TableZone.UTC, 1),
             new DeadlineQueue<>());
 
+    private final Occurrences seen = new Occurrences();
+
     /** A waiter in the reference list, with the number of times that it has been overtaken. */
     private record Waiting(Claim claim, int demand, int[] overtakes) {}
 
@@ -37,6 +40,7 @@ class WaitQueueTest {
     @EnumSource
     void behavesLikePlainListUnderRandomOperations(Demand demand) {
         Seeds.checkEach(TRACES, random -> compare(demand, random));
+        seen.require("a waiter that fits", "an overtaken barrier");
     }
 
     @Test
@@ -74,7 +78,7 @@ class WaitQueueTest {
         assertThatThrownBy(() -> queue.remove(waiter)).isInstanceOf(IllegalStateException.class);
     }
 
-    private static void compare(Demand demand, Random random) {
+    private void compare(Demand demand, Random random) {
         WaitQueue queue = new WaitQueue(demand);
         List<Waiting> list = new ArrayList<>();
         int most = 1 + random.nextInt(60);
@@ -126,7 +130,7 @@ class WaitQueueTest {
         queue.add(List.of(claim), any -> demanded);
     }
 
-    private static void check(Demand demand, WaitQueue queue, List<Waiting> list, Random random) {
+    private void check(Demand demand, WaitQueue queue, List<Waiting> list, Random random) {
         assertThat(queue.size()).isEqualTo(list.size());
         assertThat(queue.first()).isSameAs(list.isEmpty() ? null : list.get(0).claim);
         assertThat(queue.hasBarrier(TURN)).isEqualTo(!list.isEmpty() && isBarrier(list.get(0)));
@@ -152,6 +156,8 @@ class WaitQueueTest {
                 .findFirst()
                 .orElse(null);
         assertThat(queue.firstBarrier(TURN, offer)).isSameAs(unmet);
+        seen.noteIf(expected != null, "a waiter that fits");
+        seen.noteIf(unmet != null && !unmet.hasPriority(), "an overtaken barrier");
     }
 
     private static boolean isBarrier(Waiting waiting) {

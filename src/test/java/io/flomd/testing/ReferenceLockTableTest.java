@@ -22,6 +22,8 @@ class ReferenceLockTableTest {
 
     private final ReferenceLockTable table = new ReferenceLockTable(LockLimits.INITIAL, ZoneId.of("Asia/Kolkata"), 7);
     private final SessionCommands commands = new SessionCommands();
+    private final Occurrences seen = new Occurrences();
+
     private long nowMicros = START_MICROS;
 
     @Test
@@ -93,13 +95,14 @@ class ReferenceLockTableTest {
             ReferenceLockTable random = trace.newReference();
             LockInvariants invariants = new LockInvariants(trace.limits(), trace.zone());
             for (LockCommand command : trace.commands()) {
-                invariants.check(command, random.apply(command), random.view());
+                invariants.check(command, seen.noteEffects(random.apply(command)), random.view());
             }
             for (LockCommand command : trace.closing()) {
                 invariants.check(command, random.apply(command), random.view());
             }
             LockInvariants.checkEmpty(random.view());
         });
+        seen.require(Occurrences.LATE_GRANT);
     }
 
     private List<String> acquire(int session, String name, LockMode mode) {

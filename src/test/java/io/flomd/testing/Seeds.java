@@ -109,6 +109,11 @@ public final class Seeds {
         }
     }
 
+    /** Whether {@code -Dseed} selects one seed, so that assertions about the totals of all seeds do not apply. */
+    public static boolean isSingle() {
+        return Long.getLong("seed") != null && runs(1) == 1;
+    }
+
     private static long first() {
         return Long.getLong("seed", 0);
     }

@@ -4,6 +4,7 @@ import static io.flomd.testing.TestKeys.RSA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.testing.Occurrences;
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsIdentityTest {
     /** The length of the PKCS#8 header that precedes the PKCS#1 form of a 2048-bit RSA key. */
     private static final int PKCS8_BEFORE_RSA_2048 = 26;
+
+    private final Occurrences seen = new Occurrences();
 
     @TempDir
     private Path folder;
@@ -195,8 +198,10 @@ class TlsIdentityTest {
                 PemFile.privateKey(files.privateKey());
             } catch (TlsFileException expected) {
                 assertThat(expected).hasMessageContaining("contains");
+                seen.note("rejected");
             }
         }
+        seen.require("rejected");
     }
 
     private static String pem(String kind, byte[] der) throws IOException {

@@ -65,8 +65,10 @@ class MutatedMessagesTest {
     @Test
     void parsesCorruptedMessagesTheSameWayWhateverTheChunkSize() {
         Seeds.checkLists(MUTANTS, MutatedMessagesTest::mutant, this::isReadOrRefused);
-        assertThat(read).as("mutants that are still messages").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);
-        assertThat(refused).as("mutants that are not").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);
+        if (!Seeds.isSingle()) {
+            assertThat(read).as("mutants that are still messages").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);
+            assertThat(refused).as("mutants that are not").isGreaterThan((int) Seeds.runs(MUTANTS) / 10);
+        }
     }
 
     private void isReadOrRefused(List<Byte> list) {

@@ -12,6 +12,7 @@ import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.ViewQuery;
 import io.flomd.testing.CompoundTraces;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
@@ -28,6 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that an incrementally updated overview equals a full scan of the table. */
 class ResourceOverviewTest {
     private static final int TRACES = 200;
+
+    private final Occurrences seen = new Occurrences();
 
     private enum Kind {
         MIXED(Traces::mixed),
@@ -106,12 +109,15 @@ class ResourceOverviewTest {
                     locks.apply(command);
                 }
                 if (++commands % 7 == 0) {
+                    var before = rows(known);
                     known = complete(known.changes());
+                    seen.noteIf(!before.equals(rows(known)), "a changed overview");
                     Overview<ResourceRow> whole = locks.whole(other);
                     assertThat(rows(known)).isEqualTo(rows(whole));
                 }
             }
         });
+        seen.require("a changed overview");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.flomd.table.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.Test;
 class DeadlineQueueTest {
     private static final Comparator<Job> EARLIEST =
             Comparator.comparingLong((Job job) -> job.deadlineMicros).thenComparingLong(job -> job.order);
+
+    private final Occurrences seen = new Occurrences();
 
     @Test
     void runsDueItemsInDeadlineOrderAfterRandomRescheduling() {
@@ -31,6 +34,7 @@ class DeadlineQueueTest {
                     now += random.nextInt(40);
                     List<Long> due = due(all, now);
                     assertThat(runDue(deadlines, now)).isEqualTo(due);
+                    seen.noteIf(due.size() > 1, "several due items");
                     all.forEach(job -> assertThat(job.heapIndex == 0).isEqualTo(job.deadlineMicros == Long.MAX_VALUE));
                 }
             }
@@ -38,6 +42,7 @@ class DeadlineQueueTest {
             assertThat(runDue(deadlines, Long.MAX_VALUE)).isEqualTo(rest);
             assertThat(deadlines.next()).isEqualTo(Long.MAX_VALUE);
         });
+        seen.require("several due items");
     }
 
     private static List<Long> due(List<Job> all, long now) {

@@ -10,6 +10,7 @@ import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.SessionId;
+import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.SessionCommands;
 import java.time.ZoneId;
@@ -25,6 +26,8 @@ class TimestampFormatTest {
     private static final int MAX_LENGTH = 400;
     private static final TableZone ROME = ZoneTables.of(ZoneId.of("Europe/Rome"));
     private static final String CODES = "aAbBcCdDeFgGhHIjklmMpPrRsSTuUVwWxXyYzZ";
+
+    private final Occurrences seen = new Occurrences();
 
     /** The expected values are the output of glibc's strftime in this zone, for each code. */
     @ParameterizedTest
@@ -191,12 +194,14 @@ class TimestampFormatTest {
                 long one = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 long other = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 if (format.fingerprint(one, ROME) == format.fingerprint(other, ROME)) {
+                    seen.noteIf(one != other, "two times with one fingerprint");
                     assertThat(format.format(one, ROME, false))
                             .as("%s", text)
                             .isEqualTo(format.format(other, ROME, false));
                 }
             }
         });
+        seen.require("two times with one fingerprint");
     }
 
     @Test
@@ -212,12 +217,14 @@ class TimestampFormatTest {
             for (int i = 0; i < 200; i++) {
                 long other = base + random.nextInt(1_000) * 10_000L * (random.nextBoolean() ? 1 : 360_000);
                 if (format.fingerprint(base, ROME) != format.fingerprint(other, ROME)) {
+                    seen.note("different fingerprints");
                     assertThat(format.format(base, ROME, false))
                             .as("%s", text)
                             .isNotEqualTo(format.format(other, ROME, false));
                 }
             }
         });
+        seen.require("different fingerprints");
     }
 
     @Test
