@@ -14,7 +14,8 @@ import subprocess
 import sys
 import time
 import zipfile
-from collections.abc import Callable
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
@@ -22,9 +23,13 @@ from xml.etree import ElementTree
 from service import CLIENTS, PROJECT
 
 RELEASES = ("14b7b1b", "72a7151")
+PACKAGES = {"client": "client", "starter": "spring"}
+PARTS = (*PACKAGES, "samples", "scenarios")
 TARGET = PROJECT / "target"
 EXCEPTIONS = PROJECT / "src/test/resources/api/corrected.txt"
 STEP_TIMEOUT = 3600
+MAVEN = ("mvn", "-B", "-ntp")
+LOW_PRIORITY = ("nice", "-n", "19")
 NOT_RUN = "(not run)"
 
 
@@ -44,24 +49,15 @@ class Outcome(NamedTuple):
 class Release:
     """The sources of a release, in which today's libraries replace its own."""
 
-    def __init__(self, commit: str, omitted: list[str]) -> None:
-        self._omitted = omitted
+    def __init__(self, commit: str) -> None:
+        self.commit = commit
         self.folder = TARGET / "released-tests" / commit
         self._target = self.folder / "target"
-        self._classes = self._target / "released-classes"
-        if not self._classes.exists():
-            self._compile(commit)
-        self._adopt_version()
-        self._replace_libraries()
-
-    def _compile(self, commit: str) -> None:
-        """Compile the tests against their own release, as a user's program was. Later runs reuse the result."""
-        shutil.rmtree(self.folder, ignore_errors=True)
-        self.folder.mkdir(parents=True)
+        self._target.mkdir(parents=True, exist_ok=True)
         sources = subprocess.check_output(("git", "-c", f"safe.directory={PROJECT}", "archive", commit), cwd=PROJECT)
         subprocess.run(("tar", "x"), input=sources, cwd=self.folder, check=True)
-        self._maven("compile", "test-compile", "-Dcyclonedx.skip", "-Dmaven.gitcommitid.skip")
-        (self._target / "classes").rename(self._classes)
+        self._adopt_version()
+        self._replace_libraries()
 
     def _adopt_version(self) -> None:
         old, new = (
@@ -80,33 +76,54 @@ class Release:
             client = self.folder / "src/clients" / language
             replace(CLIENTS / language / "src", client / "src")
             shutil.copy(CLIENTS / language / manifest, client)
+        replace(PROJECT / "src/libraries/starter", self.folder / "src/libraries/starter")
+
+    def prepare_java(self) -> None:
+        """Compile the tests once against their own release, as a user's program was, and then add today's classes."""
+        script = PROJECT / "src/test/scripts/earlier-release.sh"
+        self._require("build", *LOW_PRIORITY, str(script), self.commit)
         # The Java tests keep the server of their release, because their fixtures use its internal classes.
         classes = self._target / "classes"
-        replace(self._classes, classes)
+        replace(TARGET / "releases" / self.commit / "checkout/target/classes", classes)
+        compiled = self._target / "tests-compiled"
+        if not compiled.exists():
+            goals = ("resources:testResources", "compiler:testCompile@default-testCompile")
+            self._require("compile", *LOW_PRIORITY, *MAVEN, *goals)
+            compiled.touch()
         # Classes that no longer exist stay too, so that all tests load. BackwardCompatibilityTest finds public ones.
         for library in ("flomd-client.jar", "flomd-spring-boot-starter.jar"):
             with zipfile.ZipFile(TARGET / library) as jar:
                 jar.extractall(classes, [name for name in jar.namelist() if name.startswith("io/")])
-        replace(PROJECT / "src/libraries/starter", self.folder / "src/libraries/starter")
         # This test compares source files with each other, and uses no library.
         (self.folder / "src/test/java/io/flomd/spring/PropertyMetadataTest.java").unlink(missing_ok=True)
 
-    def unit_tests(self, package: str) -> Outcome:
-        """Run the tests of a package, except those that directly use the internal class after which they are named."""
-        tests = [f"!{test}" for test in self._omitted]
+    def test(self, parts: Sequence[str], omitted: list[str]) -> Outcome:
+        """Run the scenarios, the samples, or any parts that consist of unit tests, which then share their JVMs."""
+        if "scenarios" in parts:
+            return self._scenarios()
+        if "samples" in parts:
+            return self._samples()
+        tests = [f"!{test}" for test in omitted] + [test for part in parts for test in self._tests_of(PACKAGES[part])]
+        timeout = "-Djunit.jupiter.execution.timeout.default=5m"
+        return self._junit("unit", "surefire", "surefire:test", timeout, f"-Dtest={','.join(tests)}")
+
+    def _tests_of(self, package: str) -> list[str]:
+        """List the tests of a package, except those that directly use the internal class after which they are named."""
+        tests = []
         for test in sorted(self.folder.glob(f"src/test/java/io/flomd/{package}/*Test.java")):
             subject = self.folder / f"src/main/java/io/flomd/{package}/{test.stem.removesuffix('Test')}.java"
             is_internal = subject.exists() and "\npublic " not in subject.read_text()
             if not (is_internal and re.search(rf"\b{subject.stem}(\(|\.[a-z])", test.read_text())):
                 tests.append(f"io.flomd.{package}.{test.stem}")
-        timeout = "-Djunit.jupiter.execution.timeout.default=5m"
-        return self._junit(package, "surefire", "surefire:test", timeout, f"-Dtest={','.join(tests)}")
+        if not tests:
+            sys.exit(f"The release {self.commit} has no tests in the package {package}.")
+        return tests
 
-    def samples(self) -> Outcome:
+    def _samples(self) -> Outcome:
         goals = ("failsafe:integration-test", "failsafe:verify")
         return self._junit("samples", "failsafe", *goals, "-Dit.test=SampleProjectsIT,ShopIT")
 
-    def scenarios(self) -> Outcome:
+    def _scenarios(self) -> Outcome:
         _, output = self._run("scenarios", sys.executable, "src/clients/tests/run.py")
         summary = re.search(r"^clients: (\d+) passed, (\d+) failed$", output, re.MULTILINE)
         _, *parts = re.split(r"^FAILED (\S+)\n", output, flags=re.MULTILINE)
@@ -118,7 +135,7 @@ class Release:
     def _junit(self, step: str, plugin: str, *arguments: str) -> Outcome:
         reports = self._target / f"{plugin}-reports"
         shutil.rmtree(reports, ignore_errors=True)
-        self._maven(step, *arguments, "-Dflomd.test.excludedGroups=", "-Dmaven.test.failure.ignore")
+        self._require(step, *MAVEN, *arguments, "-Dflomd.test.excludedGroups=", "-Dmaven.test.failure.ignore")
         cases = [case for file in reports.glob("TEST-*.xml") for case in ElementTree.parse(file).iter("testcase")]
         failures = []
         for case in cases:
@@ -129,11 +146,11 @@ class Release:
                 failures += [Failure(test, " ".join(text.split())) for text in soft or [whole]]
         return Outcome(sum(case.find("skipped") is None for case in cases), failures)
 
-    def _maven(self, step: str, *arguments: str) -> None:
-        status, output = self._run(step, "mvn", "-B", "-ntp", *arguments)
+    def _require(self, step: str, *command: str) -> None:
+        status, output = self._run(step, *command)
         # While Maven ignores failed tests, it may also ignore a JVM that has crashed.
         if status != 0 or "SurefireBooterForkException" in output:
-            sys.exit(f"Maven has failed; see {self.folder}/{step}.log.")
+            sys.exit(f"The step {step} has failed; see {self.folder}/{step}.log.")
 
     def _run(self, step: str, *command: str) -> tuple[int, str]:
         variables = {
@@ -149,14 +166,6 @@ class Release:
                 command, cwd=self.folder, env=variables, stdout=out, stderr=out, timeout=STEP_TIMEOUT
             )
         return ended.returncode, log.read_text(errors="replace")
-
-
-PARTS: dict[str, Callable[[Release], Outcome]] = {
-    "client": lambda release: release.unit_tests("client"),
-    "starter": lambda release: release.unit_tests("spring"),
-    "samples": Release.samples,
-    "scenarios": Release.scenarios,
-}
 
 
 def replace(source: Path, target: Path) -> None:
@@ -189,23 +198,40 @@ def problems_of(outcome: Outcome, expected: list[Failure]) -> list[str]:
     ]
 
 
+def passes(release: Release, parts: Sequence[str], exceptions: dict[tuple[str, str], list[Failure]]) -> bool:
+    """Run these parts together, and print the result."""
+    start = time.monotonic()
+    expected = [one for part in parts for one in exceptions[release.commit, part]]
+    outcome = release.test(parts, [one.test for one in expected if one.message == NOT_RUN])
+    problems = problems_of(outcome, expected)
+    counts = f"{outcome.tests} tests, {len(outcome.failures)} failures, {len(problems)} problems"
+    title = f"{release.commit} {' and '.join(parts)}"
+    print(f"{title}: {counts} in {time.monotonic() - start:.0f} s", *problems, sep="\n  ", flush=True)
+    return not problems
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--releases", nargs="+", choices=RELEASES, default=RELEASES)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
     arguments = parser.parse_args()
-    expected = read_exceptions()
-    has_failed = False
-    for commit in arguments.releases:
-        release = Release(commit, [one.test for one in expected[commit, "client"] if one.message == NOT_RUN])
-        for part in arguments.parts:
-            start = time.monotonic()
-            outcome = PARTS[part](release)
-            problems = problems_of(outcome, expected[commit, part])
-            has_failed |= bool(problems)
-            counts = f"{outcome.tests} tests, {len(outcome.failures)} failures, {len(problems)} problems"
-            print(f"{commit} {part}: {counts} in {time.monotonic() - start:.0f} s", *problems, sep="\n  ", flush=True)
-    return int(has_failed)
+    exceptions = read_exceptions()
+    releases = [Release(commit) for commit in arguments.releases]
+
+    def run(*parts: str) -> list[bool]:
+        selected = [part for part in parts if part in arguments.parts]
+        return [passes(release, selected, exceptions) for release in releases] if selected else []
+
+    # The compiler uses the CPU time that the scenarios leave idle. Only one Maven process runs at a time, because two
+    # can corrupt a download, and because their tests would use the same ports.
+    needs_java = set(arguments.parts) != {"scenarios"}
+    with ThreadPoolExecutor(1) as compiler:
+        preparations = [compiler.submit(release.prepare_java) for release in releases if needs_java]
+        results = run("scenarios")
+    for preparation in preparations:
+        preparation.result()
+    results += run(*PACKAGES) + run("samples")
+    return int(not all(results))
 
 
 if __name__ == "__main__":

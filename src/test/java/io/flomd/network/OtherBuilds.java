@@ -38,7 +38,7 @@ public final class OtherBuilds {
 
     /** Returns a Debian package of an earlier commit, such as {@code flomd.deb}. */
     public static Path earlierPackage(String commit, String name) {
-        return earlierJar(commit).resolveSibling(name);
+        return earlierJar(commit).resolveSibling("checkout/target").resolve(name);
     }
 
     private static Path earlierJar(String commit) {
