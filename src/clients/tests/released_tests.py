@@ -22,7 +22,7 @@ from xml.etree import ElementTree
 
 from service import CLIENTS, PROJECT
 
-RELEASES = ("14b7b1b", "72a7151")
+RELEASES = ("14b7b1b", "72a7151", "b342fa7")
 PACKAGES = {"client": "client", "starter": "spring"}
 PARTS = (*PACKAGES, "samples", "scenarios")
 TARGET = PROJECT / "target"

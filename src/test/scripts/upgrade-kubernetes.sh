@@ -2,12 +2,15 @@
 # Tests upgrades and rollbacks of the chart on the current kubectl cluster, using the helm on the PATH. Run it with both
 # Helm 3 and Helm 4.
 # Usage: src/test/scripts/upgrade-kubernetes.sh REPOSITORY EARLIER_TAG TAG [SCENARIO...]
-# EARLIER_TAG is an image of release 1.1.0 (commit 72a7151), and TAG is an image of the current source.
+# EARLIER_TAG is an image of the latest release, and TAG is an image of the current source. To start from another
+# release, set EARLIER_RELEASE to its COMMIT:TABLE_LEVEL, such as 72a7151:5 for 1.1.0.
 # The scenarios are single, node, cluster, secrets and majority. By default, all of them run, each in a namespace that
 # the script creates and deletes.
 set -euo pipefail
 repository=$1 earlier_tag=$2 tag=$3
 shift 3
+release=${EARLIER_RELEASE:-b342fa7:6}
+earlier_commit=${release%:*} earlier_level=${release#*:}
 [ $# != 0 ] || set -- single node cluster secrets majority
 root=$(realpath "$(dirname "$0")/../../..")
 namespace=upgrades-$$
@@ -15,7 +18,7 @@ work=$(mktemp -d)
 cd "$work"
 ln -s "$root/helm" helm
 mkdir earlier
-git -C "$root" archive 72a7151 helm/flomd | tar x -C earlier
+git -C "$root" archive "$earlier_commit" helm/flomd | tar x -C earlier
 kubectl config view --minify --flatten >config
 chmod 600 config
 export KUBECONFIG=$work/config
@@ -81,7 +84,7 @@ upgrade_and_roll_back() {
     ready; runs "$tag"; "$@"
     [ "$(secrets)" = "$before" ]
     helm test flomd --logs | grep 'flomd works'
-    passed 'the chart of 72a7151 is upgraded, and helm test prints its log'
+    passed "the chart of $earlier_commit is upgraded, and helm test prints its log"
     helm rollback flomd 1
     ready; runs "$earlier_tag"; "$@"
     [ "$(secrets)" = "$before" ]
@@ -94,8 +97,9 @@ single() {
 }
 
 upgrade_nodes() {
-    # Limit the table format to level 5, because the earlier release cannot read a higher level.
-    install earlier/helm/flomd "$earlier_tag" --set cluster.enabled=true --set "cluster.nodes=$1" --set config.flom.cluster.max-level=5
+    # Hold the table level, because the earlier release cannot read a higher one.
+    install earlier/helm/flomd "$earlier_tag" --set cluster.enabled=true --set "cluster.nodes=$1" \
+        --set "config.flom.cluster.max-level=$earlier_level"
     flom flomd-0 -r /kept --take=4h
     upgrade_and_roll_back held
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests upgrades with the real {@code helm} and {@code kubectl}, including the commands in the documentation. */
@@ -83,9 +84,14 @@ class HelmUpgradeIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "--set cluster.enabled=true"})
-    void upgradesFromLatestReleaseWithoutDeletingObjects(String values) {
-        installEarlier(Releases.LATEST, values);
+    @CsvSource({
+        Releases.OF_TABLE_LEVEL_5 + ", ''",
+        Releases.OF_TABLE_LEVEL_5 + ", --set cluster.enabled=true",
+        Releases.LATEST + ", ''",
+        Releases.LATEST + ", --set cluster.enabled=true"
+    })
+    void upgradesFromRecentReleaseWithoutDeletingObjects(String release, String values) {
+        installEarlier(release, values);
         succeed("helm upgrade flomd helm/flomd --reset-then-reuse-values --set-string image.tag=next" + OPTIONS);
         assertThat(api.takeChanges())
                 .contains("CHANGE StatefulSet/flomd")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.chart.PageBlocks;
 import io.flomd.network.OtherBuilds;
 import io.flomd.network.RunningProcess;
+import io.flomd.table.LockTable;
 import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
@@ -12,12 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the life cycle of the Debian packages in a container, from installation to purge. */
@@ -111,7 +115,7 @@ class DebianPackagesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_WITHOUT_STORAGE, Releases.LATEST})
+    @ValueSource(strings = {RELEASE_WITHOUT_STORAGE, Releases.OF_TABLE_LEVEL_5, Releases.LATEST})
     void upgradeKeepsSettingsAndLocks(String release) throws IOException {
         SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
         for (String name : List.of("flom.deb", "flomd.deb")) {
@@ -142,13 +146,21 @@ class DebianPackagesIT {
     }
 
     /** The package installs a single server, whereas the chart runs a single server as a cluster of one node. */
+    static Stream<Arguments> upgrades() {
+        return Stream.of(false, true)
+                .flatMap(cluster -> Stream.of(
+                        Arguments.of(Releases.OF_TABLE_LEVEL_5, LockTable.LEVEL_5, cluster),
+                        Arguments.of(Releases.LATEST, Releases.LATEST_TABLE_LEVEL, cluster)));
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void upgradeStepsKeepARollbackPossibleUntilTheyAreFinished(boolean cluster) throws IOException {
+    @MethodSource("upgrades")
+    void upgradeStepsKeepARollbackPossibleUntilTheyAreFinished(String release, int tableLevel, boolean cluster)
+            throws IOException {
         SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
         for (String name : List.of("flom.deb", "flomd.deb")) {
             Files.copy(
-                    OtherBuilds.earlierPackage(Releases.LATEST, name),
+                    OtherBuilds.earlierPackage(release, name),
                     Files.createDirectories(shared.resolve("old")).resolve(name));
             Files.move(
                     shared.resolve(name),
@@ -163,32 +175,56 @@ class DebianPackagesIT {
         }
         run("flom -r /before --take=1h");
 
-        followUpgradeStep("./new/flomd.deb");
+        upgradeAndHold(tableLevel);
         run("flom -r /after --take=1h && flom -r /kept --keep=1h -- true");
         String job = "flom -r /nightly --once-per=day -- echo ran";
-        assertThat(host.run(job).output()).contains("flom.cluster.max-level");
+        if (tableLevel < LockTable.LEVEL_6) {
+            assertThat(host.run(job).output()).contains("flom.cluster.max-level");
+        } else {
+            assertThat(run("flom -r /batch --run-id=first -- echo ran")).isEqualTo("ran");
+        }
 
         followUpgradeStep("--allow-downgrades");
         requireLocksHeldBy("old");
+        if (tableLevel >= LockTable.LEVEL_6) {
+            assertThat(run("flom -r /batch --run-id=first -- echo ran"))
+                    .as("the run outlives the rollback")
+                    .isEmpty();
+        }
 
-        followUpgradeStep("./new/flomd.deb");
+        upgradeAndHold(tableLevel);
         followUpgradeStep("sed -i");
         assertThat(run(job)).isEqualTo("ran");
 
         followUpgradeStep("--allow-downgrades");
-        assertThat(run("until journalctl -u flomd | grep -q status=70; do sleep 1; done; journalctl -u flomd"))
-                .contains(
-                        "start this node with flomd " + run("dpkg-deb --field /srv/new/flomd.deb Version"),
-                        "or a later release");
+        if (tableLevel < LockTable.NEWEST_LEVEL) {
+            assertThat(run("until journalctl -u flomd | grep -q status=70; do sleep 1; done; journalctl -u flomd"))
+                    .contains(
+                            "start this node with flomd " + run("dpkg-deb --field /srv/new/flomd.deb Version"),
+                            "or a later release");
+        } else {
+            // The table level could not rise, so the earlier release can still read the data.
+            requireLocksHeldBy("old");
+        }
         run(INSTALL + "-o Dpkg::Options::=--force-confold /srv/new/flomd.deb /srv/new/flom.deb");
         requireLocksHeldBy("new");
     }
 
-    /** Runs the block of the upgrade guide that contains this text, and answers the questions of apt. */
+    /** Follows the first step of the upgrade guide, which is written for the table level of the latest release. */
+    private void upgradeAndHold(int tableLevel) {
+        String documented = "MAXLEVEL=" + Releases.LATEST_TABLE_LEVEL;
+        run(upgradeStep(documented).replace(documented, "MAXLEVEL=" + tableLevel));
+    }
+
     private void followUpgradeStep(String text) {
-        run("set -e; cd /srv\n"
+        run(upgradeStep(text));
+    }
+
+    /** Returns the block of the upgrade guide that contains this text, with answers to the questions of apt. */
+    private static String upgradeStep(String text) {
+        return "set -e; cd /srv\n"
                 + PageBlocks.with(text, Path.of("src", "docs", "upgrading.md"))
-                        .replace("apt install", "apt install -y -o Dpkg::Options::=--force-confold"));
+                        .replace("apt install", "apt install -y -o Dpkg::Options::=--force-confold");
     }
 
     /** Checks that the package in this folder is installed, and that its server has the locks of both releases. */

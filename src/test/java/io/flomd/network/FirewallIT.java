@@ -20,7 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,14 +45,17 @@ class FirewallIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
+    /** One test goes back to earlier releases, so the table level must stay at that of the oldest. */
+    private static final String[] SETTINGS = {
+        "--flom.cluster.max-level=" + LockTable.LEVEL_5, "--flom.admin.operator-token=" + TOKEN
+    };
+
     private ClusterNodes nodes;
 
     @BeforeAll
     void startNodes(@TempDir Path root) {
         SystemRequirements.requireNamespaces("ip", "sysctl", "curl", "nft");
-        // One test goes back to the latest release, which needs a table of its level.
-        nodes = new ClusterNodes(
-                root, "--flom.cluster.max-level=" + LockTable.LEVEL_5, "--flom.admin.operator-token=" + TOKEN);
+        nodes = new ClusterNodes(root, SETTINGS);
     }
 
     @AfterEach
@@ -94,10 +96,11 @@ class FirewallIT {
         checkTermStays(term, nodes.others(blocked));
     }
 
-    @Test
-    void leaderYieldsToFollowersOfEarlierReleaseOnlyWhenTheyCannotCallIt() {
+    @ParameterizedTest
+    @ValueSource(strings = {Releases.OF_TABLE_LEVEL_5, Releases.LATEST})
+    void leaderYieldsToFollowersOfEarlierReleaseOnlyWhenTheyCannotCallIt(String release) {
         String leader = nodes.leader();
-        restart(nodes.others(leader), OtherBuilds.earlier(Releases.LATEST));
+        restart(nodes.others(leader), OtherBuilds.earlier(release));
         try {
             restoreLeader(leader);
             assertThat(idleLeader()).as(nodes::describe).isEqualTo(leader);
@@ -121,7 +124,7 @@ class FirewallIT {
     private void restart(List<String> names, List<String> build) {
         for (String name : names) {
             nodes.stop(name);
-            nodes.install(name, build);
+            nodes.install(name, build, SETTINGS);
             nodes.start(name);
             nodes.awaitReady(name);
         }

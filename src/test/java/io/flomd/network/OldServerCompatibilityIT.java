@@ -34,7 +34,7 @@ class OldServerCompatibilityIT {
     private static final String WITHOUT_CHILD_LOCKS = "a51e15c";
 
     @ParameterizedTest
-    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b", "72a7151"})
+    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b", "72a7151", "b342fa7"})
     void currentLibraryWorksWithServerOfEarlierRelease(String release) throws IOException {
         int port = FreePorts.one();
         List<String> command = new ArrayList<>(List.of(Jvm.program()));
@@ -48,8 +48,13 @@ class OldServerCompatibilityIT {
                     .until(() -> !server.isAlive() || isListening(port));
             assertThat(server.isAlive()).as(server::text).isTrue();
             CommandRun job = CommandRun.at(port, "-r", "/nightly", "--once-per=day", "true");
-            assertThat(job.exitStatus()).isEqualTo(99);
-            assertThat(job.err()).containsAnyOf("requires flomd 1.2.0", "leases");
+            if (Files.readString(RELEASES.resolve(release).resolve("command.txt"))
+                    .contains("--once-per")) {
+                assertThat(job.exitStatus()).as(job.err()).isZero();
+            } else {
+                assertThat(job.exitStatus()).isEqualTo(99);
+                assertThat(job.err()).containsAnyOf("requires flomd 1.2.0", "leases");
+            }
             // The file lists each program, followed by its output with the library of that release.
             for (String recorded : Files.readString(RELEASES.resolve(release).resolve("programs.txt"))
                     .split("(?m)^# ")) {

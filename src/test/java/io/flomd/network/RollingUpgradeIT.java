@@ -147,7 +147,7 @@ class RollingUpgradeIT {
 
     /** A release must be able to read what the current build writes at the table level of that release. */
     @ParameterizedTest
-    @ValueSource(strings = {RELEASE_OF_LEVEL_4, Releases.LATEST})
+    @ValueSource(strings = {RELEASE_OF_LEVEL_4, Releases.OF_TABLE_LEVEL_5, Releases.LATEST})
     void keepsLeasedLocksDuringUpgradeAndRollback(String release) throws InterruptedException {
         List<String> old = OtherBuilds.earlier(release);
         startNodes(old);

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests that the current release opens data directories of earlier releases. Sequences must continue, fencing tokens
- * must increase, leases must keep their locks, and resources must exist until their lifespan ends. The nodes' clocks
- * are shifted, so the data has a fixed age whenever the test runs.
+ * must increase, leases and promises must keep their locks, jobs must keep their runs, and resources must exist until
+ * their lifespan ends. The nodes' clocks are shifted, so the data has a fixed age whenever the test runs.
  */
 @Tag("system")
 @Tag("together")
@@ -34,9 +34,13 @@ class StoredDataIT {
     private static final Path FORMATS = Path.of("src/test/resources/formats");
     /**
      * Whether to test every data set at every age. By default, the test opens the data of a single node of each
-     * release, and that of three nodes of the latest release.
+     * release, and that of three nodes of each release from table level 5 on.
      */
     private static final boolean ALL = Boolean.getBoolean("formats.all");
+
+    private static final List<String> BEFORE_TABLE_LEVEL_5 = List.of("b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b");
+    /** These releases also have a persistent single server. */
+    private static final List<String> FROM_TABLE_LEVEL_5 = List.of("72a7151", "b342fa7");
 
     private static final Duration SOON = Duration.ofDays(1);
     /** An age that exceeds the resources' lifespan of 24 days. */
@@ -74,14 +78,21 @@ class StoredDataIT {
                 "a51e15c/one-crashed" + LATE,
                 "14b7b1b/one-stopped" + LATE,
                 "72a7151/single-crashed" + LATE,
-                "72a7151/three-crashed" + SOON);
-        Stream<String> clusters = Stream.of("b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b", "72a7151")
-                .flatMap(release -> Stream.of("one-crashed", "one-stopped", "three-crashed", "three-stopped")
-                        .map(name -> release + "/" + name));
-        return Stream.concat(clusters, Stream.of("72a7151/single-crashed", "72a7151/single-stopped"))
+                "72a7151/three-crashed" + SOON,
+                "b342fa7/single-stopped" + SOON,
+                "b342fa7/three-crashed" + SOON);
+        return Stream.concat(
+                        names(BEFORE_TABLE_LEVEL_5, "one", "three"),
+                        names(FROM_TABLE_LEVEL_5, "single", "one", "three"))
                 .flatMap(data -> Stream.of(SOON, LATE)
                         .filter(age -> ALL || usual.contains(data + age))
                         .map(age -> Arguments.of(data, age)));
+    }
+
+    private static Stream<String> names(List<String> releases, String... layouts) {
+        return releases.stream()
+                .flatMap(release -> Stream.of(layouts).map(layout -> release + "/" + layout))
+                .flatMap(name -> Stream.of(name + "-crashed", name + "-stopped"));
     }
 
     @ParameterizedTest(name = "{0} after {1}")
@@ -95,13 +106,24 @@ class StoredDataIT {
                 Instant.now(), Instant.ofEpochMilli(Long.parseLong(was("made"))).plus(age));
         List<String> jvm = new ArrayList<>(List.of("-D" + AHEAD + "=" + ahead.toMillis()));
         jvm.addAll(build);
+        long startNanos = System.nanoTime();
         try (StoredNodes started = new StoredNodes(root, jvm)) {
             nodes = started.sockets();
+            if (was.containsKey("jobs")) {
+                StoredJobs jobs = new StoredJobs(started);
+                jobs.requireRuns(was("jobs"), age);
+                if (name.endsWith("stopped")) {
+                    jobs.requirePromises(startNanos);
+                } else {
+                    jobs.requireLeaseWithoutPromise();
+                }
+            }
             if (was.containsKey("lease.1")) {
                 requireLease(started);
-                // From table level 5, which 72a7151 has stored, a keep time also runs while no node is running.
+                // From table level 5 on, a keep time also runs while no node is running.
                 assertThat(KnownResources.isBusy(nodes.get(0), "/kept"))
-                        .isEqualTo(age.equals(SOON) || !name.startsWith("72a7151"));
+                        .isEqualTo(age.equals(SOON)
+                                || BEFORE_TABLE_LEVEL_5.stream().anyMatch(name::startsWith));
             }
             resources = new KnownResources(Long.parseLong(was("token")));
             requireElement("nosuch", null);
