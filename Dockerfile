@@ -34,7 +34,7 @@ RUN mvn -B -ntp ${MAVEN_FLAGS} -Dquick -Dflomd.commit="${REVISION}" package \
  && chmod -R u=rwX,go=rX target/doc target/image target/layers
 
 FROM ${RUN_IMAGE}
-ARG VERSION=1.2.0
+ARG VERSION=1.3.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="flomd" \
       org.opencontainers.image.description="A distributed lock manager that speaks the FLoM wire protocol" \
