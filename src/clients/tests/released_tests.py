@@ -29,7 +29,6 @@ TARGET = PROJECT / "target"
 EXCEPTIONS = PROJECT / "src/test/resources/api/corrected.txt"
 STEP_TIMEOUT = 3600
 MAVEN = ("mvn", "-B", "-ntp")
-LOW_PRIORITY = ("nice", "-n", "19")
 NOT_RUN = "(not run)"
 
 
@@ -78,17 +77,18 @@ class Release:
             shutil.copy(CLIENTS / language / manifest, client)
         replace(PROJECT / "src/libraries/starter", self.folder / "src/libraries/starter")
 
-    def prepare_java(self) -> None:
+    def prepare_java(self, niceness: int) -> None:
         """Compile the tests once against their own release, as a user's program was, and then add today's classes."""
+        nice = ("nice", "-n", str(niceness))
         script = PROJECT / "src/test/scripts/earlier-release.sh"
-        self._require("build", *LOW_PRIORITY, str(script), self.commit)
+        self._require("build", *nice, str(script), self.commit)
         # The Java tests keep the server of their release, because their fixtures use its internal classes.
         classes = self._target / "classes"
         replace(TARGET / "releases" / self.commit / "checkout/target/classes", classes)
         compiled = self._target / "tests-compiled"
         if not compiled.exists():
             goals = ("resources:testResources", "compiler:testCompile@default-testCompile")
-            self._require("compile", *LOW_PRIORITY, *MAVEN, *goals)
+            self._require("compile", *nice, *MAVEN, *goals)
             compiled.touch()
         # Classes that no longer exist stay too, so that all tests load. BackwardCompatibilityTest finds public ones.
         for library in ("flomd-client.jar", "flomd-spring-boot-starter.jar"):
@@ -225,8 +225,9 @@ def main() -> int:
     # The compiler uses the CPU time that the scenarios leave idle. Only one Maven process runs at a time, because two
     # can corrupt a download, and because their tests would use the same ports.
     needs_java = set(arguments.parts) != {"scenarios"}
+    niceness = 19 if "scenarios" in arguments.parts else 0
     with ThreadPoolExecutor(1) as compiler:
-        preparations = [compiler.submit(release.prepare_java) for release in releases if needs_java]
+        preparations = [compiler.submit(release.prepare_java, niceness) for release in releases if needs_java]
         results = run("scenarios")
     for preparation in preparations:
         preparation.result()
