@@ -30,6 +30,8 @@ EXCEPTIONS = PROJECT / "src/test/resources/api/corrected.txt"
 STEP_TIMEOUT = 3600
 MAVEN = ("mvn", "-B", "-ntp")
 NOT_RUN = "(not run)"
+HANGS = "timed out"
+HANG_SECONDS = 30
 
 
 class Failure(NamedTuple):
@@ -48,7 +50,7 @@ class Outcome(NamedTuple):
 class Release:
     """The sources of a release, in which today's libraries replace its own."""
 
-    def __init__(self, commit: str) -> None:
+    def __init__(self, commit: str, hanging: list[str]) -> None:
         self.commit = commit
         self.folder = TARGET / "released-tests" / commit
         self._target = self.folder / "target"
@@ -57,6 +59,15 @@ class Release:
         subprocess.run(("tar", "x"), input=sources, cwd=self.folder, check=True)
         self._adopt_version()
         self._replace_libraries()
+        for test in hanging:
+            self._shorten_timeout(test)
+
+    def _shorten_timeout(self, test: str) -> None:
+        """Keep a unit test that is expected to hang from waiting for the generous timeout of the others."""
+        name, method = test.split("#")
+        (source,) = self.folder.glob(f"src/test/java/**/{name}.java")
+        head = f"void {method}("
+        source.write_text(source.read_text().replace(head, f"@org.junit.jupiter.api.Timeout({HANG_SECONDS}) {head}"))
 
     def _adopt_version(self) -> None:
         old, new = (
@@ -216,7 +227,10 @@ def main() -> int:
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=PARTS)
     arguments = parser.parse_args()
     exceptions = read_exceptions()
-    releases = [Release(commit) for commit in arguments.releases]
+    releases = [
+        Release(commit, [one.test for part in PACKAGES for one in exceptions[commit, part] if one.message == HANGS])
+        for commit in arguments.releases
+    ]
 
     def run(*parts: str) -> list[bool]:
         selected = [part for part in parts if part in arguments.parts]
