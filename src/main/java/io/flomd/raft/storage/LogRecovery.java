@@ -26,7 +26,7 @@ final class LogRecovery {
     private LogRecovery() {}
 
     /**
-     * Checks all files of the log and truncates an incomplete last record.
+     * Checks all files of the log, truncates an incomplete last record, and syncs the open file.
      *
      * @param directory the folder with the log files, which need not exist
      * @throws DamagedFileException if there is damage that a power failure cannot explain
@@ -34,6 +34,11 @@ final class LogRecovery {
     static void check(Path directory) throws IOException {
         for (LogFile file : LogFile.all(directory)) {
             check(file.path(), file.isOpen());
+            if (file.isOpen()) {
+                // The last process may have ended between a write and its sync. Ratis 3.3.0 counts every entry that it
+                // can read as durable, and closes the file without a sync when the next term begins.
+                DurableFiles.force(file.path());
+            }
         }
     }
 
