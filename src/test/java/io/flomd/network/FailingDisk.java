@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.springframework.util.FileSystemUtils;
+import java.util.stream.Stream;
 
 /** A data directory whose changes can fail. The process must have preloaded {@code failing-disk.c}. */
 record FailingDisk(Path path) {
@@ -14,7 +14,14 @@ record FailingDisk(Path path) {
         /** The call and all later ones of its kind fail for lack of space. A write first stores half of its bytes. */
         LASTING,
         /** The process is killed just before the call. */
-        CRASH
+        CRASH,
+        /** All nodes lose power just before the call. */
+        POWER_LOSS,
+        /**
+         * The process is killed just before the call, and all nodes lose power once it has answered again. The new
+         * process must not rely on data that it can read but that nobody has synced.
+         */
+        CRASH_THEN_POWER_LOSS
     }
 
     /**
@@ -34,8 +41,10 @@ record FailingDisk(Path path) {
     }
 
     static FailingDisk in(Path folder) throws IOException {
-        return new FailingDisk(
+        FailingDisk disk = new FailingDisk(
                 Files.createDirectory(Files.createTempDirectory(folder, "").resolve("data.disk")));
+        Files.createDirectory(disk.control("synced"));
+        return disk;
     }
 
     void arm(Fault fault) throws IOException {
@@ -55,7 +64,7 @@ record FailingDisk(Path path) {
         return Files.exists(control("struck"));
     }
 
-    /** Prevents all further changes, as the death of the process would. */
+    /** Prevents all further changes, as the death of the process would, and waits for those that have begun. */
     void freeze() throws IOException {
         Files.write(control("dead"), new byte[0]);
     }
@@ -64,11 +73,50 @@ record FailingDisk(Path path) {
         return Files.exists(control("dead"));
     }
 
-    /** Returns a working disk with the same files, which no thread of an earlier server can reach. */
+    /**
+     * Returns a working disk with the files of this one, which no thread of an earlier server can reach. Data that is
+     * not synced here is not synced there either.
+     */
     FailingDisk copyTo(Path folder) throws IOException {
         FailingDisk copy = in(folder);
-        FileSystemUtils.copyRecursively(path, copy.path);
+        for (Path file : contents()) {
+            Path target = copy.path.resolve(path.relativize(file));
+            if (Files.isDirectory(file)) {
+                Files.createDirectory(target);
+            } else {
+                Files.copy(file, target);
+                Path synced = Files.write(copy.syncedCopyOf(target), syncedContent(file));
+                Files.createLink(Path.of(synced + ".link"), target);
+            }
+        }
         return copy;
+    }
+
+    /**
+     * Gives each file the content of its last sync, as a power failure does. Files keep their names, even if their
+     * directory was not synced. No server may be using the disk.
+     */
+    void discardUnsyncedData() throws IOException {
+        for (Path file : contents()) {
+            if (Files.isRegularFile(file)) {
+                Files.write(file, syncedContent(file));
+            }
+        }
+    }
+
+    private List<Path> contents() throws IOException {
+        try (Stream<Path> all = Files.walk(path)) {
+            return all.skip(1).toList();
+        }
+    }
+
+    private byte[] syncedContent(Path file) throws IOException {
+        Path synced = syncedCopyOf(file);
+        return Files.exists(synced) ? Files.readAllBytes(synced) : new byte[0];
+    }
+
+    private Path syncedCopyOf(Path file) throws IOException {
+        return control("synced").resolve(Files.getAttribute(file, "unix:ino").toString());
     }
 
     private Path control(String name) {

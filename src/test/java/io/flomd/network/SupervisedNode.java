@@ -1,6 +1,7 @@
 package io.flomd.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.raft.NodeAddress;
@@ -10,15 +11,21 @@ import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
 import io.flomd.testing.LiveFolder;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** An {@link EngineNode} on a {@link FailingDisk}. It is restarted if a failure of that disk ends it. */
+/** An {@link EngineNode} on a {@link FailingDisk}. Only a failure of that disk may end it. */
 final class SupervisedNode {
-    private static final int SNAPSHOT_BYTES = 4_096;
+    /** The growth of the log that starts a snapshot, and the size of a log file. */
+    static final int SNAPSHOT_BYTES = 4_096;
+
+    private static final int NO_SNAPSHOT_BYTES = 512 * 1_024;
     private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 1_000);
     private static final Duration NODE_LEASE = Duration.ofSeconds(10);
 
@@ -30,7 +37,9 @@ final class SupervisedNode {
     private final List<NodeAddress> members;
     private FailingDisk disk;
     private @Nullable EngineNode process;
+    private @Nullable IOException refusal;
     private long healthyNanos;
+    private int snapshotBytes = SNAPSHOT_BYTES;
 
     SupervisedNode(Path folder, NodeAddress address, List<NodeAddress> members) throws IOException {
         this.folder = folder;
@@ -44,6 +53,11 @@ final class SupervisedNode {
         SupervisedNode copy = new SupervisedNode(folder, address, members);
         copy.disk = disk.copyTo(folder);
         return copy;
+    }
+
+    /** Lets the node keep its log from its next start on, so that a follower that lags needs no snapshot from it. */
+    void keepLog() {
+        snapshotBytes = NO_SNAPSHOT_BYTES;
     }
 
     FailingDisk disk() {
@@ -66,43 +80,70 @@ final class SupervisedNode {
                 address.port(),
                 Duration.ofMillis(members.size() == 1 ? 300 : 1_500),
                 Duration.ofSeconds(10),
-                SNAPSHOT_BYTES,
+                snapshotBytes,
                 new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL));
         try {
             process = new EngineNode(settings, EngineClock.WALL, NODE_LEASE, LIMITS, null, LockTable.NEWEST_LEVEL);
             healthyNanos = System.nanoTime();
         } catch (IOException e) {
-            restartAfter("a refused start: " + e);
+            refusal = e;
         }
     }
 
-    /** Does the work of systemd, and ends a failure that has lasted long enough. */
-    void supervise() throws IOException {
-        if (process != null && (process.fatalError() != null || disk.isFrozen())) {
-            restartAfter("a fatal error: " + process.fatalError());
-        } else if (!disk.hasFailed()) {
+    /** Whether the process would have exited by now, and needs a restart. */
+    boolean hasEnded() {
+        if (refusal == null && (process == null || (process.fatalError() == null && !disk.isFrozen()))) {
+            return false;
+        }
+        assertThat(disk.hasFailed())
+                .withFailMessage(
+                        "%s has a working disk, but ended with %s",
+                        address, process == null ? refusal : process.fatalError())
+                .isTrue();
+        return true;
+    }
+
+    /** Ends a failure that has lasted long enough. */
+    void repairWhenDue() throws IOException {
+        if (!disk.hasFailed()) {
             healthyNanos = System.nanoTime();
         } else if (System.nanoTime() - healthyNanos > FAILURE.toNanos()) {
             disk.repair();
         }
     }
 
-    private void restartAfter(String end) throws IOException {
-        assertThat(disk.hasFailed())
-                .withFailMessage("%s has a working disk, but ended with %s", address, end)
-                .isTrue();
-        kill();
-        start();
-    }
-
     /** Stops the node without letting it write anything more. */
     void kill() throws IOException {
         disk.freeze();
+        refusal = null;
         if (process != null) {
-            process.close();
+            closeInBackground(process);
             process = null;
         }
         disk = disk.copyTo(folder);
+    }
+
+    /** Waits only for the port. Ratis 3.3.0 closes it after the log, and then idles for a second. */
+    private void closeInBackground(EngineNode ended) {
+        Thread closing = new Thread(ended::close, "closing " + address);
+        closing.setUncaughtExceptionHandler((thread, failure) -> WriteFailures.report(thread.getName(), failure));
+        closing.start();
+        await("the port of " + address)
+                .dontCatchUncaughtExceptions()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1))
+                .until(this::isPortFree);
+    }
+
+    private boolean isPortFree() throws IOException {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress("127.0.0.1", address.port()));
+            return true;
+        } catch (BindException inUse) {
+            return false;
+        }
     }
 
     /** Returns the first index of each log file. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.engine.LeaseHandle;
+import io.flomd.network.FailingDisk.Fault;
+import io.flomd.network.FailingDisk.Mode;
 import io.flomd.raft.NodeAddress;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,9 @@ final class WriteFailureTrial implements AutoCloseable {
     private static final LockTimes KEEP = new LockTimes(0, 0, TimeUnit.DAYS.toMicros(1));
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int MAX_JOBS = 60;
+    private static final int MAX_EXTRA_ROUNDS = 20;
+    private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final long POLL_MILLIS = 20;
 
     /** What n1 is doing when its disk fails. Work includes snapshots, a roll of the log and a purge. */
     enum Phase {
@@ -46,12 +52,18 @@ final class WriteFailureTrial implements AutoCloseable {
         CLUSTER_RESTART(3),
         LEADER_WORK(3),
         FOLLOWER_WORK(3),
-        SNAPSHOT_FROM_LEADER(3);
+        SNAPSHOT_FROM_LEADER(3),
+        /** A new leader replaces entries that n1 could not commit. */
+        OVERWRITTEN_LOG(3);
 
         final int nodes;
 
         Phase(int nodes) {
             this.nodes = nodes;
+        }
+
+        boolean isWork() {
+            return this == SINGLE_WORK || this == LEADER_WORK || this == FOLLOWER_WORK;
         }
     }
 
@@ -61,6 +73,9 @@ final class WriteFailureTrial implements AutoCloseable {
 
     /** The fencing token of the lock that each job still holds. */
     private final List<Long> tokens = new ArrayList<>();
+
+    private Fault fault = Fault.NONE;
+    private boolean losesPowerAfterNextAnswer;
 
     WriteFailureTrial(Path folder, Phase phase) throws IOException {
         this.phase = phase;
@@ -85,24 +100,27 @@ final class WriteFailureTrial implements AutoCloseable {
     }
 
     /** Runs the trial, and returns the disk on which the fault was armed. */
-    FailingDisk run(FailingDisk.Fault fault) throws IOException {
-        boolean isWork = phase == Phase.SINGLE_WORK || phase == Phase.LEADER_WORK || phase == Phase.FOLLOWER_WORK;
-        if (isWork) {
+    FailingDisk run(Fault fault) throws IOException {
+        this.fault = fault;
+        peers().forEach(SupervisedNode::keepLog);
+        if (phase.isWork()) {
             startAll();
             lead(phase == Phase.FOLLOWER_WORK ? "n2" : "n1");
         }
         FailingDisk disk = victim.disk();
         disk.arm(fault);
-        if (isWork) {
+        if (phase.isWork()) {
             workUntilLogIsPurged(List.of(victim));
         } else {
             startAll();
         }
         runJob(victim);
+        if (!fault.equals(Fault.NONE)) {
+            continueUntilFailure(disk);
+        }
         disk.repair();
         // A failure that the node has survived may have left damage that only the next start finds.
-        victim.kill();
-        victim.start();
+        restart();
         verify(victim);
         for (SupervisedNode node : nodes) {
             runJob(node);
@@ -110,10 +128,51 @@ final class WriteFailureTrial implements AutoCloseable {
         return disk;
     }
 
+    /**
+     * Causes more calls of the fault's kind until it has struck. Timing decides how many elections a phase needs, and
+     * how many snapshots and purges finish within it, so this trial may have had fewer than the run that listed them.
+     */
+    private void continueUntilFailure(FailingDisk disk) throws IOException {
+        boolean isOfElection = phase.nodes > 1 && fault.step().matches(".*/(raft-meta.*|current)");
+        for (int round = 0; !disk.hasFailed(); round++) {
+            assertThat(round)
+                    .withFailMessage("the call was never made by %s", victim)
+                    .isLessThan(MAX_EXTRA_ROUNDS);
+            if (isOfElection) {
+                lead("n3");
+                lead(phase == Phase.LEADER_WORK ? "n1" : "n2");
+            }
+            runJob(victim);
+        }
+        // The fault may have struck in the background, after the last answer.
+        takeNumber(victim, tokens.size() - 1);
+    }
+
+    private void restart() throws IOException {
+        if (fault.mode() == Mode.POWER_LOSS) {
+            losePower();
+        } else {
+            victim.kill();
+            victim.start();
+        }
+    }
+
+    /** Restarts all nodes without their unsynced data. If only n1 lost it, the others would make up for the loss. */
+    private void losePower() throws IOException {
+        close();
+        for (SupervisedNode node : nodes) {
+            node.disk().discardUnsyncedData();
+        }
+        startAll();
+    }
+
     /** Fills the disks with the data that the phase needs, and stops the nodes. */
     void prepare() throws IOException {
         if (phase == Phase.SINGLE_FIRST_START || phase == Phase.CLUSTER_FIRST_START) {
             return;
+        }
+        if (phase != Phase.SNAPSHOT_FROM_LEADER) {
+            peers().forEach(SupervisedNode::keepLog);
         }
         startAll();
         runJob(victim);
@@ -125,9 +184,41 @@ final class WriteFailureTrial implements AutoCloseable {
             runJob(victim);
             victim.kill();
             runJob(nodes.get(1));
-            workUntilLogIsPurged(nodes.subList(1, 3));
+            workUntilLogIsPurged(peers());
+        } else if (phase == Phase.OVERWRITTEN_LOG) {
+            appendWithoutMajority();
+            close();
+            for (SupervisedNode peer : peers()) {
+                peer.start();
+            }
+            runJob(nodes.get(1));
         }
         close();
+    }
+
+    /** Makes n1 the leader, and fills its open log file and the next one with entries that no other node stores. */
+    private void appendWithoutMajority() throws IOException {
+        EngineNode leader;
+        do {
+            lead("n1");
+            runJob(victim);
+            leader = await(victim, node -> node);
+        } while (!"n1".equals(leader.log.status().leader()));
+        for (SupervisedNode peer : peers()) {
+            peer.disk().freeze();
+        }
+        long open = victim.logFiles().max().orElseThrow();
+        for (int i = 0; i < 20; i++) {
+            var unused = leader.log.propose(new byte[SupervisedNode.SNAPSHOT_BYTES / 8]);
+        }
+        Awaitility.await("two more log files")
+                .dontCatchUncaughtExceptions()
+                .atMost(LIMIT)
+                .until(() -> victim.logFiles().filter(first -> first > open).count() >= 2);
+    }
+
+    private List<SupervisedNode> peers() {
+        return nodes.subList(1, nodes.size());
     }
 
     private void startAll() throws IOException {
@@ -219,7 +310,7 @@ final class WriteFailureTrial implements AutoCloseable {
 
     /** Repeats a command until the node answers it, as the clients do. */
     private LeaseReply ask(SupervisedNode node, LeaseKey lease, Consumer<LeaseHandle> command) throws IOException {
-        return await(node, process -> {
+        LeaseReply acknowledged = await(node, process -> {
             CompletableFuture<LeaseReply> answer = new CompletableFuture<>();
             try (LeaseHandle handle = process.engine.leaseHandle(lease, effect -> {
                 if (effect instanceof LeaseReply reply && reply.status() != LeaseStatus.UNKNOWN) {
@@ -230,9 +321,25 @@ final class WriteFailureTrial implements AutoCloseable {
                     return null;
                 }
                 command.accept(handle);
-                return answer.completeOnTimeout(null, 2, TimeUnit.SECONDS).join();
+                return awaitAnswer(answer);
             }
         });
+        if (losesPowerAfterNextAnswer) {
+            losesPowerAfterNextAnswer = false;
+            losePower();
+        }
+        return acknowledged;
+    }
+
+    /** Returns the answer, or null if it is overdue or n1 needs a restart. */
+    private @Nullable LeaseReply awaitAnswer(CompletableFuture<LeaseReply> answer) {
+        long begun = System.nanoTime();
+        while (!answer.isDone() && !victim.hasEnded() && System.nanoTime() - begun < ANSWER.toNanos()) {
+            answer.copy()
+                    .completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return answer.getNow(null);
     }
 
     /** Supervises all nodes until this one is ready and the attempt has a result. */
@@ -240,20 +347,27 @@ final class WriteFailureTrial implements AutoCloseable {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < LIMIT.toNanos()) {
             for (SupervisedNode each : nodes) {
-                each.supervise();
+                if (each.hasEnded()) {
+                    restart();
+                    losesPowerAfterNextAnswer = fault.mode() == Mode.CRASH_THEN_POWER_LOSS;
+                }
+                each.repairWhenDue();
             }
             EngineNode process = node.ready();
             T result = process == null ? null : attempt.apply(process);
             if (result != null) {
                 return result;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
         throw new AssertionError("no answer within " + LIMIT + " from " + node);
     }
 
     @Override
     public void close() throws IOException {
+        for (SupervisedNode node : nodes) {
+            node.disk().freeze();
+        }
         for (SupervisedNode node : nodes) {
             node.kill();
         }

@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
@@ -25,21 +28,25 @@ import org.slf4j.LoggerFactory;
 final class WriteFailures {
     static final String PASSED = "passed: ";
     static final String FAILED = "FAILED: ";
-    static final String NOT_REACHED = "not reached: ";
     static final String END = "all trials have ended";
 
     private WriteFailures() {}
 
-    /** Takes a folder for the disks, a pattern for the faults to run, and the phases. */
+    /**
+     * Takes a folder for the disks, a pattern for the faults to run, and the phases. A phase that is named several
+     * times is prepared that often, and the copies share its faults.
+     */
     public static void main(String[] arguments) throws InterruptedException {
         ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME))
                 .setLevel(Level.toLevel(System.getProperty("log"), Level.OFF));
         Path folder = Path.of(arguments[0]);
         Pattern selected = Pattern.compile(arguments[1]);
+        Set<String> begun = ConcurrentHashMap.newKeySet();
+        Predicate<String> claim = fault -> selected.matcher(fault).find() && begun.add(fault);
         ExecutorService trials = Executors.newCachedThreadPool();
         for (String name : List.of(arguments).subList(2, arguments.length)) {
             // The phases run at the same time, because they mostly wait for elections.
-            trials.execute(() -> run(folder, Phase.valueOf(name), selected));
+            trials.execute(() -> run(folder, Phase.valueOf(name), claim));
         }
         trials.shutdown();
         if (trials.awaitTermination(1, TimeUnit.HOURS)) {
@@ -63,6 +70,14 @@ final class WriteFailures {
                 if (!step.startsWith("sync")) {
                     faults.add(new Fault(Mode.CRASH, occurrence, step));
                 }
+                // A write does not change what a power failure leaves, and nothing reads the probe or a lock file.
+                if (!step.matches("(write|truncate).*|.*(probe.*|lock)")) {
+                    faults.add(new Fault(Mode.POWER_LOSS, occurrence, step));
+                }
+                // Only the log is written in place. A start ignores the drafts of other files.
+                if (step.matches("sync.*/log_.*")) {
+                    faults.add(new Fault(Mode.CRASH_THEN_POWER_LOSS, occurrence, step));
+                }
             }
         }
         return faults;
@@ -74,6 +89,16 @@ final class WriteFailures {
         if (phase.nodes > 1 && step.matches("create .*|.*(probe.*|lock)")) {
             return 0;
         }
+        // Any election may overwrite entries, but only one phase ensures that. It is otherwise a plain restart.
+        if (phase == Phase.OVERWRITTEN_LOG
+                ? !step.matches("(truncate|rename|delete) .*/log_.*")
+                : phase.nodes > 1 && step.matches("delete .*/log_inprogress_N|(truncate|rename) .*/log_N")) {
+            return 0;
+        }
+        // If the preparation has left this draft behind, it may be deleted before the work begins.
+        if (phase.isWork() && step.matches("delete .*\\.md5\\.tmp")) {
+            return 0;
+        }
         if (step.matches(".*(probe.*|/snapshot\\..*|/sm)")) {
             return 1;
         }
@@ -81,7 +106,7 @@ final class WriteFailures {
         return step.contains("/log_") ? 2 : Integer.MAX_VALUE;
     }
 
-    private static void run(Path folder, Phase phase, Pattern selected) {
+    private static void run(Path folder, Phase phase, Predicate<String> claim) {
         try (WriteFailureTrial prepared = new WriteFailureTrial(Files.createTempDirectory(folder, ""), phase)) {
             prepared.prepare();
             List<Fault> faults = faults(phase, run(prepared, Fault.NONE).steps());
@@ -89,8 +114,11 @@ final class WriteFailures {
             for (Fault fault : faults) {
                 String name = phase + " " + fault;
                 try {
-                    if (selected.matcher(name).find()) {
-                        System.out.println((run(prepared, fault).hasFailed() ? PASSED : NOT_REACHED) + name);
+                    if (claim.test(name)) {
+                        long begun = System.nanoTime();
+                        run(prepared, fault);
+                        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+                        System.out.println(PASSED + name + " (" + millis + " ms)");
                     }
                 } catch (IOException | RuntimeException | AssertionError e) {
                     report(name, e);
@@ -107,7 +135,7 @@ final class WriteFailures {
         }
     }
 
-    private static void report(String name, Throwable failure) {
+    static void report(String name, Throwable failure) {
         System.out.println(FAILED + name + ": " + failure.toString().replace('\n', ' '));
         failure.printStackTrace(System.out);
     }
