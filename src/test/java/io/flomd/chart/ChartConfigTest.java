@@ -9,6 +9,7 @@ import io.flomd.config.FlomProperties;
 import io.flomd.config.ServerProperties;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
+import io.flomd.testing.SystemRequirements;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MessageWriter;
 import java.io.IOException;
@@ -18,8 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -48,10 +47,10 @@ class ChartConfigTest {
         }
     }
 
-    /** An Istio sidecar forwards all remote clients from 127.0.0.6. Only Linux has that address by default. */
+    /** An Istio sidecar forwards all remote clients from 127.0.0.6. */
     @Test
-    @EnabledOnOs(OS.LINUX)
     void deniesLocalhostPrivilegesToClientsForwardedByASidecar(CapturedOutput output) throws Exception {
+        SystemRequirements.requireAddresses("127.0.0.6");
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             int http = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
             String list = "GET /locks HTTP/1.1\r\nHost: flomd\r\nConnection: close\r\n\r\n";
@@ -76,6 +75,7 @@ class ChartConfigTest {
 
     @Test
     void advertisesHostAddressInHostNetworkMode(CapturedOutput output) throws Exception {
+        SystemRequirements.requireInterfaceLo();
         RenderedChart chart = Chart.render("host-network");
         try (ConfigurableApplicationContext context =
                 ChartService.start(chart, directory, "--flom.network.network-interface=lo")) {

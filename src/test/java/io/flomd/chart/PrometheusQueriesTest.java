@@ -7,6 +7,7 @@ import io.flomd.cli.CommandRun;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import io.flomd.server.TestClient;
+import io.flomd.testing.SystemRequirements;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -72,6 +73,7 @@ class PrometheusQueriesTest {
 
     @BeforeAll
     void scrapeAServiceInUse(@TempDir Path directory) throws Exception {
+        SystemRequirements.requireInterfaceLo();
         RenderedChart chart = Chart.render("host-network");
         try (ConfigurableApplicationContext context = ChartService.start(
                 chart,

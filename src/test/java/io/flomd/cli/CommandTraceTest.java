@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedResponder;
 import io.flomd.testing.ScriptedServer;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ class CommandTraceTest {
 
     @Test
     void writesSameTraceLinesAsOriginalFlomDuringDiscovery() {
+        SystemRequirements.requireInterfaceLo();
         long begin = System.nanoTime();
         CommandRun run = CommandRun.in(
                 dir, TRACE, "-A", "239.255.77.2", "-P", "31199", "-n", "lo", "-d", "0", "-D", "7", "--", "true");
@@ -68,6 +70,7 @@ class CommandTraceTest {
 
     @Test
     void failsWhenAllDiscoveryAttemptsTimeOut() {
+        SystemRequirements.requireInterfaceLo();
         long begin = System.nanoTime();
         CommandRun run = CommandRun.of(
                 "-A", "239.255.77.2", "-P", "31199", "-n", "lo", "-d", "0", "-D", "2", "-I", "200", "--", "true");

@@ -9,6 +9,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.server.TestServer;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +93,7 @@ class FlomProcessIT {
     @ParameterizedTest
     @ValueSource(strings = {"LC_ALL=C", "LC_ALL=C.UTF-8"})
     void passesNonAsciiArgumentsInEveryLocale(String locale) throws Exception {
+        SystemRequirements.requireProc();
         // Pass the arguments through a script, so that the locale of the test JVM cannot garble them.
         Path script = dir.resolve("words.sh");
         Files.writeString(

@@ -47,6 +47,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void passesJavaOptionVariablesToCommandWithoutApplyingThemToFlom() throws Exception {
+        SystemRequirements.requireProc();
         String agent = "-agentpath:/nonexistent.so";
         assertThat(script.run(
                         "export JAVA_TOOL_OPTIONS=" + agent + " _JAVA_OPTIONS=-Da=b JDK_JAVA_OPTIONS=-Dc=d",
@@ -57,6 +58,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @ParameterizedTest
     @ValueSource(strings = {"C", "C.UTF-8"})
     void passesArgumentsByteForByteInEveryLocale(String locale) throws Exception {
+        SystemRequirements.requireProc();
         String print = "sh -c 'printf \"<%s>\" \"$@\" | od -An -v -tx1 | tr -d \" \\n\"; echo \" $LC_ALL\"' sh";
         String byteWord = "\"$(printf '\\377\\303')\"";
         assertThat(script.run("export LC_ALL=" + locale, "flom -- " + print + " " + byteWord + " '' 'a  b' '\u00fc'"))
@@ -65,6 +67,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void passesHugeArgumentListToCommand() throws Exception {
+        SystemRequirements.requireProc();
         String longWord = "\u00fc".repeat(65_000);
         Path word = Files.writeString(dir.resolve("word"), longWord);
         assertThat(script.run(
@@ -74,12 +77,14 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void rejectsOptionWithInvalidUtf8() throws Exception {
+        SystemRequirements.requireProc();
         CommandRun run = script.run("flom -r \"$(printf 'a\\377')\" -- echo ran");
         assertThat(run).isEqualTo(new CommandRun(99, "", "option parsing failed: argument 8 is not valid UTF-8\n"));
     }
 
     @Test
     void findsConfigurationInNonAsciiHomeDirectory() throws Exception {
+        SystemRequirements.requireProc();
         Path home = Files.createDirectory(dir.resolve("home-x"));
         Files.writeString(home.resolve(".flom"), "[Resource]\nName=/caf\u00e9\n");
         assertThat(script.run(
@@ -146,6 +151,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void doesNotRunCommandWhenJavaFailsToStart() throws Exception {
+        SystemRequirements.requireProc();
         CommandRun run =
                 script.run("export FLOM_JAVA_OPTS='-Xms100m -Xmx10m'", "exec " + FlomScript.PATH + " echo ran");
         assertThat(run.exitStatus()).isEqualTo(99);
@@ -156,6 +162,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @ParameterizedTest
     @CsvSource({"1.8.0_392, true", "11.0.21, true", "16, true", "17.0.9, false", "25-ea, false"})
     void saysThatJavaIsTooOld(String version, boolean tooOld) throws Exception {
+        SystemRequirements.requireProc();
         Path java = Files.createDirectories(dir.resolve("jre/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"" + version + "\" 2024-01-16' >&2\nexit 1\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -176,6 +183,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void scriptReturnsWithoutWaitingForJavaProcessToExit() throws Exception {
+        SystemRequirements.requireProc();
         // This java wrapper lingers for ten minutes after the JVM has exited.
         Path java = Files.createDirectories(dir.resolve("jvm/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n'" + System.getProperty("java.home") + "/bin/java' \"$@\"\nsleep 600\n");
@@ -186,6 +194,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void runsInDeletedWorkingDirectory() throws Exception {
+        SystemRequirements.requireProc();
         CommandRun run = script.run("mkdir gone", "cd gone", "rmdir ../gone", "flom -- echo ran");
         assertThat(run.exitStatus()).as(run.err()).isZero();
         assertThat(run.out()).isEqualTo("ran\n");
@@ -216,6 +225,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void commandInheritsCallersFileDescriptorsAndNoOthers() throws Exception {
+        SystemRequirements.requireProc();
         Files.writeString(dir.resolve("three"), "3\n");
         Files.writeString(dir.resolve("twelve"), "12\n");
         String list =
@@ -229,6 +239,7 @@ class FlomScriptIT extends FlomScriptFixture {
 
     @Test
     void commandInheritsBlockedAndIgnoredSignalsFromCaller() throws Exception {
+        SystemRequirements.requireProc();
         String show = "grep -E 'Sig(Blk|Ign)' /proc/self/status";
         CommandRun direct = script.run(show);
         assertThat(script.run("flom -- " + show)).isEqualTo(direct);
@@ -252,6 +263,7 @@ class FlomScriptIT extends FlomScriptFixture {
         "exit 255, 255"
     })
     void exitsWithSameStatusOrSignalAsCommand(String how, String shown) throws Exception {
+        SystemRequirements.requireProc();
         CommandRun run = script.run(
                 "trap : CHLD",
                 "(flom() { exec env --default-signal " + FlomScript.PATH + " -a 127.0.0.1 -p " + script.port()
@@ -263,6 +275,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @ParameterizedTest
     @ValueSource(strings = {"HUP", "INT", "QUIT", "USR1", "USR2", "ALRM", "TERM"})
     void forwardsEverySignalToCommandAndItsChildren(String signal) throws Exception {
+        SystemRequirements.requireProc();
         Path grandchild = script.write(
                 "grandchild.sh",
                 "trap 'echo grandchild; exit' " + signal,
@@ -288,6 +301,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @ParameterizedTest
     @ValueSource(strings = {"signal", "lost lock", "killed JVM"})
     void mixedKillModeTerminatesCommandFirstAndRemainingChildrenAfterwards(String cause) throws Exception {
+        SystemRequirements.requireProc();
         String loop = "while :; do sleep 0.05; done";
         script.write(
                 "tool.sh",
@@ -329,6 +343,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @ParameterizedTest
     @CsvSource({"exit 6, 6", "exit 0, 0", "exit 127, 127", "kill -KILL $$, 137"})
     void preservesExitStatusWhileForwardingSignal(String end, int status) throws Exception {
+        SystemRequirements.requireProc();
         String waited = "    status=$?\n";
         String text = Files.readString(FlomScript.PATH);
         assertThat(text).contains(waited);
@@ -419,6 +434,7 @@ class FlomScriptIT extends FlomScriptFixture {
     @ParameterizedTest
     @ValueSource(strings = {"dash", "bash", "busybox sh"})
     void deliversProcessGroupSignalToCommandOnlyOnce(String shell) throws Exception {
+        SystemRequirements.requireProc();
         SystemRequirements.requirePrograms(shell.split(" ")[0]);
         // apart.sh runs outside the process group, so only flom signals it. The file "apart" therefore appears once
         // flom has forwarded the signal.
@@ -445,6 +461,7 @@ class FlomScriptIT extends FlomScriptFixture {
     /** An installation may have a new script together with an old jar. */
     @Test
     void newLauncherScriptWorksWithJarFromEarlierRelease() throws Exception {
+        SystemRequirements.requireProc();
         Path java = Files.createDirectories(dir.resolve("old/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh

@@ -7,6 +7,7 @@ import io.flomd.cli.process.LostCommand;
 import io.flomd.cli.process.ProcessTree;
 import io.flomd.cli.terminal.Termination;
 import io.flomd.server.TestServer;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,11 @@ class KilledFlomIT {
 
     private final List<ProcessHandle> started = new ArrayList<>();
     private TestServer server;
+
+    @BeforeAll
+    static void requireProc() {
+        SystemRequirements.requireProc();
+    }
 
     @BeforeEach
     void startServer() {

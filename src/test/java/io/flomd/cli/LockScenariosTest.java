@@ -24,6 +24,7 @@ import io.flomd.table.model.LockPage;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.ViewQuery;
 import io.flomd.testing.MostlyWaits;
+import io.flomd.testing.SystemRequirements;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsIdentity;
 import java.io.IOException;
@@ -127,6 +128,7 @@ class LockScenariosTest {
 
     @Test
     void printsHumanReadableOutputOnTerminal() throws Exception {
+        SystemRequirements.requireProc();
         Job job = job("-r", "/terminal", "--reason=new disks");
         Map<String, String> environment = Map.of("FLOM_SHOW_URL", url);
 
@@ -153,6 +155,7 @@ class LockScenariosTest {
 
     @Test
     void usesConfiguredExitCodeForEachFailure() throws Exception {
+        SystemRequirements.requireProc();
         String[] statuses = {"--status=no-server=75,lost=76"};
         assertThat(flom("-p", "1", "-r", "/lost", statuses[0], "--", "true").exitStatus())
                 .isEqualTo(75);
@@ -222,6 +225,7 @@ class LockScenariosTest {
 
     @Test
     void revokesLockByNameUnlessItHasSeveralHolders() throws Exception {
+        SystemRequirements.requireProc();
         assertThat(flom("-r", "my-env", "--take").exitStatus()).isZero();
         assertThat(flom("--release", "my-env", "--reason=its runner died").exitStatus())
                 .isZero();
@@ -285,6 +289,7 @@ class LockScenariosTest {
     /** If the nested command could not use the outer lock, it would wait forever for the command that started it. */
     @Test
     void nestedCommandCanReuseLockThatOuterCommandTookByForce() throws Exception {
+        SystemRequirements.requireProc();
         Job urgent = job("-r", "/within", "--take-over", "--reason=test", "--keep=1h");
         assertThat(Files.readString(urgent.file())).contains("FLOM_UNDER=");
         String key = Files.readString(urgent.file()).replaceFirst("(?s).*FLOM_UNDER=(\\S+).*", "$1");
@@ -296,6 +301,7 @@ class LockScenariosTest {
 
     @Test
     void appliesMaximumHoldTimeToLockAcquiredWithTakeOverOption() throws Exception {
+        SystemRequirements.requireProc();
         Job urgent = job("-r", "/brief", "--take-over", "--reason=test", "--hold=1s", "--on-lost=continue");
 
         assertThat(flom("-r", "/brief", "--", "true").exitStatus()).isZero();
@@ -305,6 +311,7 @@ class LockScenariosTest {
 
     @Test
     void refusesToTakeLockFromItsHolderWhenAccessRulesForbidIt() throws Exception {
+        SystemRequirements.requireProc();
         LockSession holder = Objects.requireNonNull(service.getBean(LockEngine.class)
                 .open(new SessionInfo("tcp", "192.0.2.1:4711", null, 0), effect -> {}));
         holder.acquire(new AcquireRequest(ResourceName.of("/operators"), LockMode.EX, 1, false, true, 0));
@@ -350,6 +357,7 @@ class LockScenariosTest {
 
     @Test
     void rejectsTakeOverOptionWhenResourceCreationIsDisabled() {
+        SystemRequirements.requireProc();
         assertThat(flom("-r", "/plain", "--take-over", "--reason=test", "-e", "no", "-o", "0", "--", "true")
                         .err())
                 .endsWith("a takeover always creates the resource if it does not exist\n");
@@ -377,6 +385,7 @@ class LockScenariosTest {
      */
     @Test
     void keepsSecondLockWhenFirstIsRevoked() throws Exception {
+        SystemRequirements.requireProc();
         Path begun = dir.resolve("begun");
         Path warned = dir.resolve("warned");
         Path done = dir.resolve("done");
@@ -520,6 +529,7 @@ class LockScenariosTest {
 
     @Test
     void takesLockFromCurrentHolderWhenRunWithTakeOverOption() throws Exception {
+        SystemRequirements.requireProc();
         Path order = dir.resolve("order");
         Job running = job("-r", "/live", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/live", 0, "--", "sh", "-c", "echo usual >> " + order);
@@ -542,6 +552,7 @@ class LockScenariosTest {
 
     @Test
     void javaClientCanForciblyAcquireAHeldLock() throws Exception {
+        SystemRequirements.requireProc();
         Job running = job("-r", "/batch", "--lease");
         CompletableFuture<CommandRun> waiting = waiter("/batch", 0, "--", "true");
         LockRequest request = LockRequest.ofText("/batch").withReason("site is down");

@@ -15,6 +15,7 @@ import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ScriptedServer.Close;
 import io.flomd.testing.ScriptedServer.Pause;
 import io.flomd.testing.ScriptedServer.Reset;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -81,6 +82,7 @@ class LockedCommandRunnerTest {
 
     @Test
     void killsOrphanedGrandchildProcessWhenLockIsLost() throws IOException {
+        SystemRequirements.requireProc();
         Path orphan = dir.resolve("orphan");
         // The intermediate shell exits immediately, so the orphan is not a descendant of the command.
         String script = "sh -c '(trap \"\" TERM; sh -c \"echo \\$\\$ > " + orphan

@@ -10,6 +10,7 @@ import io.flomd.cli.options.Action;
 import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.options.Option;
 import io.flomd.testing.GoldenFiles;
+import io.flomd.testing.SystemRequirements;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;
 import java.io.IOException;
@@ -87,6 +88,7 @@ class OptionPairsTest {
 
     @Test
     void neverSilentlyIgnoresOptionWhenTwoOptionsAreCombined() throws IOException {
+        SystemRequirements.requireInterfaceLo();
         assertThat(ALL)
                 .allSatisfy(option ->
                         assertThat(whenUp.of(option)).as("probe of " + option).isNotNull());

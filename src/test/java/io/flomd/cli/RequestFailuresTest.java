@@ -14,6 +14,7 @@ import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ScriptedServer.Step;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,6 +116,7 @@ class RequestFailuresTest {
 
     @Test
     void reportsHolderWhenLockIsBusy() {
+        SystemRequirements.requireProc();
         try (TestServer server = new TestServer();
                 FlomClient holder = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
                                 "127.0.0.1", server.address().getPort()))

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.cli.process.ProcessTree;
 import io.flomd.network.PackagedService;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +94,7 @@ class ServerStarterIT {
     /** The server is frozen at first, so that the second command certainly finds no socket. */
     @Test
     void keepsOneHolderWhenTemporaryDirectoryIsCleanedDuringJob() throws Exception {
+        SystemRequirements.requireProc();
         String socket = dir.resolve("flom-socket").toString();
         Path running = dir.resolve("running");
         String job = "touch " + running + "; while [ -e " + running + " ]; do sleep 0.1; done";
@@ -142,6 +144,7 @@ class ServerStarterIT {
 
     @Test
     void startsNewServerWhileIdleOneIsShuttingDown() throws Exception {
+        SystemRequirements.requireProc();
         Path log = dir.resolve("server.log");
         assertThat(flom("-d", "2000", "-t", log.toString(), "--", "true")
                         .await()

@@ -14,6 +14,7 @@ import io.flomd.cli.terminal.CommandContext;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.Output;
 import io.flomd.testing.MostlyWaits;
+import io.flomd.testing.SystemRequirements;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsIdentity;
 import java.io.IOException;
@@ -130,6 +131,7 @@ class ShowCommandTest {
 
     @Test
     void listsOnlyLocksOfCurrentUserWhenMineFlagIsGiven() {
+        SystemRequirements.requireProc();
         CommandRun.of("--show-url", url, "--show", "--mine");
         CommandRun.of("--show-url", url, "--show", "/a", "--mine");
         String user = System.getProperty("user.name") + "@";
@@ -252,6 +254,7 @@ class ShowCommandTest {
 
     @Test
     void suggestsTheServersHostOnlyIfLoopbackWasNotTried() {
+        SystemRequirements.requireAddresses("127.0.0.2");
         String advice = "run this command on the server's host";
         assertThat(CommandRun.of("--show-url", "http://127.0.0.2:1", "--show").err())
                 .contains(advice);

@@ -12,6 +12,7 @@ import io.flomd.table.model.TableLimit;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
 import io.flomd.testing.ServerPlace;
+import io.flomd.testing.SystemRequirements;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.List;
@@ -645,6 +646,7 @@ class ClientLeaseTest {
 
     @Test
     void removesRequestFromQueueAfterTimeout() throws Exception {
+        SystemRequirements.requireProc();
         try (FlomClient client = client(LEASE);
                 FlomClient other = other()) {
             HeldLock held = other.acquire(REQUEST);

@@ -2,6 +2,7 @@ package io.flomd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.testing.SystemRequirements;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ class ClientProcessTest {
 
     @Test
     void describesProcessByUserHostProgramAndPid() {
+        SystemRequirements.requireProc();
         assertThat(ClientProcess.running("nightly report"))
                 .matches("[^ ]+@[^ ]+ nightly_report\\["
                         + ProcessHandle.current().pid() + "]");
@@ -30,6 +32,7 @@ class ClientProcessTest {
 
     @Test
     void disablesProcessDescriptionTogetherWithFencingTokens() {
+        SystemRequirements.requireProc();
         ServerAddress server = new ServerAddress.Tcp("127.0.0.1", 1);
         assertThat(ClientSettings.builder(server).withoutTokens().build().process())
                 .isNull();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
+import io.flomd.testing.SystemRequirements;
 import io.flomd.wire.ReturnCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -50,6 +51,7 @@ class RequestOptionsTest extends ClientFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void newRequestReplacesWaitingRequestWithSameGroupName(boolean hasLease) throws Exception {
+        SystemRequirements.requireProc();
         FlomClient client = client(hasLease);
         HeldLock first = client.acquire(DEPLOY.withGroup("main"));
         CompletableFuture<HeldLock> second = queue(client, DEPLOY.withGroup("main"), 1);
@@ -115,6 +117,7 @@ class RequestOptionsTest extends ClientFixture {
 
     @Test
     void holderNameStaysVisibleWhenLockReasonIsVeryLong() throws Exception {
+        SystemRequirements.requireProc();
         client(false).acquire(DEPLOY.withReason("\u7dca\u6025".repeat(100)));
         assertThat(client(false).holder(DEPLOY).orElseThrow()).contains("@");
     }

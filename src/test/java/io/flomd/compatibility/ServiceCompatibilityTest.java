@@ -8,6 +8,7 @@ import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.resource.LockMode;
 import io.flomd.server.FlomServer;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -88,6 +89,8 @@ class ServiceCompatibilityTest {
      */
     @Test
     void cliOutputStaysBackwardCompatible() throws IOException, InterruptedException {
+        // The recorded command lines include "-n lo".
+        SystemRequirements.requireInterfaceLo();
         Set<String> today = new LinkedHashSet<>();
         ServerAddress address = new ServerAddress.Tcp("127.0.0.1", locks.getPort());
         try (FlomClient holder = new FlomClient(ClientSettings.of(address))) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.observability.LockServiceHealth;
+import io.flomd.testing.SystemRequirements;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +73,7 @@ class SettingBoundsTest {
     @ParameterizedTest
     @MethodSource("extremeValues")
     void serverStartsOrFailsCleanlyWithExtremeValueOfEachSetting(List<String> settings, CapturedOutput output) {
+        SystemRequirements.requireInterfaceLo();
         List<String> arguments = new ArrayList<>(settings);
         arguments.add("--flom.network.network-interface=lo");
         if (settings.get(0).startsWith("--" + CLUSTER)) {

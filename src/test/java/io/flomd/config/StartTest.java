@@ -19,6 +19,7 @@ import io.flomd.observability.RequestTraces;
 import io.flomd.server.FlomServer;
 import io.flomd.server.TestClient;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.SystemRequirements;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,6 +54,7 @@ class StartTest {
 
     @Test
     void startedServerGrantsLocksAndReportsHealthAndMetrics(CapturedOutput output) throws Exception {
+        SystemRequirements.requireInterfaceLo();
         try (ConfigurableApplicationContext context = start()) {
             FlomServer server = context.getBean(FlomServer.class);
             assertThat(get(context, "health/liveness").statusCode()).isEqualTo(200);

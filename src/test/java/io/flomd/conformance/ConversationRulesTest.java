@@ -15,6 +15,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.server.TestServer;
 import io.flomd.table.model.LockLimits;
+import io.flomd.testing.SystemRequirements;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -288,6 +289,7 @@ class ConversationRulesTest extends ServerUnderTest {
     @Test
     @Rule("LK-221")
     void ignoresShutdownFromUnauthorizedPeer() throws Exception {
+        SystemRequirements.requireAddresses("127.0.0.2");
         try (Socket socket = new Socket()) {
             socket.bind(new InetSocketAddress("127.0.0.2", 0));
             socket.connect(server().address());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.testing.SystemRequirements;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ class GroupMembershipTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void reportsWhatTheKernelHasJoined(boolean epoll) throws Exception {
+        SystemRequirements.requireProc();
         NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
         DiscoverySocket socket = open(epoll);
         GroupMembership joined =

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.network.PackagedService;
 import io.flomd.network.RunningProcess;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ class FlomdScriptsIT {
 
     @Test
     void startedServiceBecomesReadyAndHealthy() throws IOException {
+        SystemRequirements.requireProc();
         int port = FreePorts.one();
         Path socket = working.resolve("notify");
         List<String> where = List.of("SERVER_PORT=" + port, "JAVA_OPTS=" + ONE_COMPILER, "NOTIFY_SOCKET=" + socket);
@@ -77,6 +79,7 @@ class FlomdScriptsIT {
 
     @Test
     void silentlyIgnoresCdsArchiveWhenLibrariesHaveChanged() throws IOException {
+        SystemRequirements.requireProc();
         // Add a library. The JVM would not notice it and would use the outdated class archive, so the start script must
         // detect the change.
         Path added = Files.createFile(INSTALLED.resolve("lib").resolve("another-1.0.jar"));
@@ -112,6 +115,7 @@ class FlomdScriptsIT {
 
     @Test
     void readinessScriptFailsWhenServiceHasExited() {
+        SystemRequirements.requireProc();
         List<String> where = List.of("SERVER_PORT=" + FreePorts.one(), "MAINPID=2147483646");
         try (RunningProcess ready = script(working, where, "flomd-ready", "600")) {
             assertThat(ready.awaitEnd(LIMIT)).isEqualTo(1);

@@ -2,6 +2,7 @@ package io.flomd.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.testing.SystemRequirements;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ class NodeAddressChangeTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void reconnectsSoonWhenHostNameResolvesToNewAddress(@TempDir Path folder) throws Exception {
+        SystemRequirements.requireAddresses("127.0.0.2", "127.0.0.3");
         Path hosts = folder.resolve("hosts");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.LogStatus;
 import io.flomd.testing.MostlyWaits;
+import io.flomd.testing.SystemRequirements;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -212,6 +213,7 @@ class RatisLogTest {
 
     @Test
     void startsEvenIfItsPortIsInUseOnAnotherIpAddress() throws Exception {
+        SystemRequirements.requireAddresses("127.0.0.2");
         try (TestNodes nodes = new TestNodes(root, 1, null);
                 ServerSocket other =
                         new ServerSocket(nodes.settings("n1").listenPort(), 1, InetAddress.getByName("127.0.0.2"))) {

@@ -2,6 +2,7 @@ package io.flomd.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.testing.SystemRequirements;
 import io.flomd.testing.TestsAgain;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,8 @@ class RandomEngineDelayTest {
 
     @Test
     void protocolTestsAlsoPassWithRandomlyDelayedEngine() {
+        // ConversationRulesTest needs this address, and a skipped test counts as a failure here.
+        SystemRequirements.requireAddresses("127.0.0.2");
         String alone = System.getProperty(SEED);
         long first = alone == null ? Long.getLong("late.first", 0) : Long.parseLong(alone);
         long seeds = alone == null ? Long.getLong("late.seeds", SEEDS) : 1;

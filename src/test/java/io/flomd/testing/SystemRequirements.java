@@ -3,6 +3,11 @@ package io.flomd.testing;
 import io.netty.channel.uring.IoUring;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,9 +19,9 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Checks that the machine has what the tests of the {@code system} profile need. If something is missing, the test is
- * skipped and the reason is printed. With {@code FLOMD_SYSTEM_TESTS=required} in the environment, as in
- * {@code .ci/run}, the test fails instead.
+ * Checks that the machine has what a test needs beyond a JDK. If something is missing, the test is skipped and the
+ * reason is printed. With {@code FLOMD_SYSTEM_TESTS=required} in the environment, as in {@code .ci/run}, the test fails
+ * instead.
  */
 public final class SystemRequirements {
     private static final List<String> FOLDERS = List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin");
@@ -30,6 +35,41 @@ public final class SystemRequirements {
     public static void requireNamespaces(String... programs) {
         refuseIf(missingForNamespaces(System.getProperty("os.name"), System.getProperty("user.name"))
                 .or(() -> missingProgram(programs)));
+    }
+
+    /**
+     * Skips or fails the test unless the system has the {@code /proc} of Linux. macOS has none. The product reads it
+     * for the host name, the owner of a port, raw arguments and other processes. Without it, the {@code flom} script
+     * leaves the start of the command to the JVM.
+     */
+    public static void requireProc() {
+        if (!Files.exists(Path.of("/proc/self/stat"))) {
+            refuse("this system has no /proc");
+        }
+    }
+
+    /** Skips or fails the test unless there is an interface named {@code lo}. On macOS, its name is {@code lo0}. */
+    public static void requireInterfaceLo() {
+        try {
+            if (NetworkInterface.getByName("lo") == null) {
+                refuse("this system has no network interface named lo");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Skips or fails the test unless it can bind these addresses. Of 127.0.0.0/8, macOS has only 127.0.0.1. */
+    public static void requireAddresses(String... addresses) {
+        for (String address : addresses) {
+            try (Socket socket = new Socket()) {
+                socket.bind(new InetSocketAddress(address, 0));
+            } catch (BindException missing) {
+                refuse("this system does not have the address " + address);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     /**

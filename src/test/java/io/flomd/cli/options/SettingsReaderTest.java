@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cli.CommandRun;
 import io.flomd.flomconf.FlomConfKey;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,6 +123,9 @@ class SettingsReaderTest {
             })
     void optionAndConfigurationKeyHaveSameEffect(String args, String key, String fileValue, String shown)
             throws IOException {
+        if (args.equals("-n lo")) {
+            SystemRequirements.requireInterfaceLo();
+        }
         assertThat(run(args.split(" ")).out()).isEqualTo(changed(key, shown));
         String section = key.substring(0, key.indexOf('/'));
         Files.writeString(

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.testing.MostlyWaits;
+import io.flomd.testing.SystemRequirements;
 import java.io.BufferedReader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,11 +18,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * flom, and {@code sleep} acts as the nested one.
  */
 @MostlyWaits
-@EnabledOnOs(OS.LINUX)
 class OuterCommandTest {
     private static final String MARK =
             "1.a:" + ProcessTree.newMark(ProcessHandle.current().pid());
     private static final String INNER = "sh -c 'echo $$ >&2; exec sleep 600'";
+
+    @BeforeAll
+    static void requireProc() {
+        SystemRequirements.requireProc();
+    }
 
     @ParameterizedTest
     @ValueSource(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cli.terminal.Termination;
 import io.flomd.testing.ProcessTrees;
+import io.flomd.testing.SystemRequirements;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -57,6 +58,7 @@ class ProcessTreeTest {
 
     @Test
     void returnsStartTimeOnlyIfProcessIsChildOfGivenParent() {
+        SystemRequirements.requireProc();
         long self = ProcessHandle.current().pid();
         long parent = ProcessHandle.current().parent().orElseThrow().pid();
         assertThat(ProcessTree.startTimeOfChild(self, parent)).isNotNull().isEqualTo(ProcessTree.startTime(self));

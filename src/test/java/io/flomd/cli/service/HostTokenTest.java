@@ -9,6 +9,7 @@ import io.flomd.cli.terminal.CommandContext;
 import io.flomd.cli.terminal.Output;
 import io.flomd.server.FlomServer;
 import io.flomd.server.TestClient;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -72,6 +73,7 @@ class HostTokenTest {
 
     @Test
     void putsOperatorTokenInConsoleLinkButNotInLog(CapturedOutput output) throws Exception {
+        SystemRequirements.requireProc();
         CommandRun run = flom("--console");
         assertThat(run.err()).isEmpty();
         Matcher link = LINK.matcher(run.out());
@@ -112,6 +114,7 @@ class HostTokenTest {
 
     @Test
     void revokesLockUsingLocalTokenFile() throws IOException {
+        SystemRequirements.requireProc();
         try (TestClient holder = new TestClient(
                 Objects.requireNonNull(service.getBean(FlomServer.class).address()))) {
             holder.lock("nightly");
@@ -127,6 +130,7 @@ class HostTokenTest {
 
     @Test
     void ignoresTokenFileThatIsUnsafeOrMalformed() throws IOException {
+        SystemRequirements.requireProc();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw--w----"));
         assertNeedsAToken();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));

@@ -3,6 +3,7 @@ package io.flomd.web.credential;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -100,6 +101,7 @@ class LocalOperatorTokenTest {
 
     @Test
     void writesTokenFileToFirstWritableDirectory() throws IOException {
+        SystemRequirements.requireProc();
         Path none = Files.writeString(directory.resolve("none"), "");
         Path folder = directory.resolve("folder");
         // The second candidate is /proc, because not even root can write to it.
