@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that the {@code flom} script is transparent: the command receives arguments, environment and signals
  * unchanged, and flom exits as the command did.
  */
+@Tag("slow")
 class FlomScriptIT extends FlomScriptFixture {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The refused pairs are listed in a golden file, so that a change shows up in review. Some options are tested
  * together with additional arguments. If flom refuses those arguments, the pair is listed too.
  */
+@Tag("slow")
 class OptionPairsTest {
     private static final Path REFUSED = Path.of("src/test/resources/cli/refused-pairs.txt");
 

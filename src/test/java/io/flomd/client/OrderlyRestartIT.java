@@ -45,6 +45,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Checks what the Java client and flom do while a persistent server is stopped and started again. */
+@Tag("slow")
 class OrderlyRestartIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -28,10 +28,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that TLS handshakes and certificate rotation do not disturb connected clients. */
+@Tag("slow")
 class TlsUnderLoadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     /** This timeout is generous, because many concurrent handshakes are slow on a busy machine. */

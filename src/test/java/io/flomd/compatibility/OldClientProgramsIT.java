@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Programs that were compiled against an earlier client library print the same output with today's library.
  * src/test/scripts/released-programs.sh compiles them and records their output.
  */
+@Tag("slow")
 class OldClientProgramsIT {
     private static final Path LIBRARY = Path.of("target", "flomd-client.jar");
 

@@ -22,11 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.client.ReactorResourceFactory;
 
 /** Tests the idle timeout and the connection limit on both the main and the management port. */
+@Tag("slow")
 class HttpConnectionsTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 

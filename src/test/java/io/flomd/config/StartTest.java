@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.springframework.mock.env.MockEnvironment;
 
 /** Starts the complete server in this JVM, on free loopback ports. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class StartTest {
     private static final String NO_HTTP = "--spring.main.web-application-type=none";
 

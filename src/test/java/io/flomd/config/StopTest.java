@@ -18,12 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests the shutdown of a server that has HTTP requests in progress. */
+@Tag("slow")
 class StopTest {
     private static final long MAX_MILLIS = 20_000;
     private static final int MORE_THAN_BUFFERED = 16 << 20;

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
@@ -36,6 +37,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * Checks the table "Waiting for a server" of guarantees.md for every client. All calls begin while no server runs. The
  * server starts only when those with a short limit have failed, and all others must then get their locks.
  */
+@Tag("slow")
 class ServerWaitIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int SHORT = 2;

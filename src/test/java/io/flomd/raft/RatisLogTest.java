@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the replicated log with real Ratis nodes in this process. */
 @MostlyWaits
+@Tag("slow")
 class RatisLogTest {
     private static final String SECRET = "correct horse battery";
 

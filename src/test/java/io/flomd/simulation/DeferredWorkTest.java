@@ -4,12 +4,14 @@ import io.flomd.testing.ChangedSource;
 import io.flomd.testing.ChangedSource.Change;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that the table never forgets work that it defers to later commands. The test recompiles the table to process
  * two or three items per command instead of hundreds, so that nearly every command defers work.
  */
+@Tag("slow")
 class DeferredWorkTest {
     private static final String LOCK = "src/main/java/io/flomd/table/";
     private static final String TABLE = LOCK + "LockTable.java";

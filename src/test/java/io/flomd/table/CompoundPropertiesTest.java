@@ -22,12 +22,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks general properties of the table on random traces that use all request options. These tests do not use the
  * reference table.
  */
+@Tag("slow")
 class CompoundPropertiesTest {
     private static final int TRACES = 300;
 

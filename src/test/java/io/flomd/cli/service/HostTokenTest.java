@@ -26,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** Tests the commands that run on the same host as the service, and authenticate with its operator token file. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class HostTokenTest {
     private static final Pattern LINK = Pattern.compile("(http://127\\.0\\.0\\.1:\\d+/)#token=([A-Za-z0-9_-]{43})\n");
 
