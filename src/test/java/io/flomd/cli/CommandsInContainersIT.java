@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,16 +42,18 @@ class CommandsInContainersIT {
 
     /**
      * The random plan of one run: the shell to use, the numbers of orphans and suspensions, and which signal is sent
-     * when.
+     * when. An aimed run is disturbed only after its command has begun, and the command lasts until the signal.
      */
-    private record Course(String shell, int orphans, int suspensions, String signal, int signalMillis) {
+    private record Course(
+            String shell, int orphans, int suspensions, String signal, int signalMillis, boolean isAimed) {
         static Course of(Random random) {
             return new Course(
                     SHELLS.get(random.nextInt(SHELLS.size())),
                     random.nextInt(200),
                     random.nextInt(4),
                     List.of("", "", "USR1", "TERM", "HUP", "INT").get(random.nextInt(6)),
-                    random.nextInt(2000));
+                    random.nextInt(2000),
+                    false);
         }
     }
 
@@ -72,8 +75,10 @@ class CommandsInContainersIT {
             List<Future<String>> runs = new ArrayList<>();
             for (long seed = first; seed < first + Integer.getInteger("commands", 12); seed++) {
                 long own = seed;
-                runs.add(threads.submit(() -> run(own)));
+                runs.add(threads.submit(() -> run(own, Course::of)));
             }
+            // Every random signal and suspension may miss its command, so one more run makes sure of a hit.
+            runs.add(threads.submit(() -> run(first, random -> new Course("dash", 100, 2, "TERM", 0, true))));
             List<String> mistakes = new ArrayList<>();
             for (Future<String> run : runs) {
                 mistakes.add(run.get());
@@ -88,18 +93,19 @@ class CommandsInContainersIT {
     }
 
     /** Runs one command. Returns a description of what went wrong, or an empty string. */
-    private String run(long seed) throws Exception {
+    private String run(long seed, Function<Random, Course> plan) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-        Course course = Course.of(random);
-        Path folder = Files.createDirectory(dir.resolve("run" + seed));
+        Course course = plan.apply(random);
+        Path folder = Files.createTempDirectory(dir, "run");
         Path command = Files.writeString(folder.resolve("command.sh"), """
                 trap '' USR1
                 echo begun
                 i=0
                 while [ $i -lt %d ]; do (sleep 0.01 &); i=$((i + 1)); done
-                sleep 0.3
+                sleep %s
                 echo done
-                """.formatted(course.orphans));
+                """.formatted(
+                        course.orphans, course.isAimed ? 2 * LIMIT_SECONDS : "0.3"));
         List<String> words = new ArrayList<>(List.of("unshare", "--pid", "--fork", "--mount-proc", "--kill-child"));
         words.addAll(List.of(course.shell.split(" ")));
         words.addAll(List.of(
@@ -119,6 +125,9 @@ class CommandsInContainersIT {
                         "JAVA_HOME", System.getProperty("java.home")));
         Process container = builder.start();
         try {
+            if (course.isAimed) {
+                await().atMost(Duration.ofSeconds(LIMIT_SECONDS)).until(() -> Files.size(folder.resolve("out")) > 0);
+            }
             disturb(container, course, random);
             boolean ended = container.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS);
             String said = Files.readString(folder.resolve("out"));
