@@ -12,6 +12,7 @@ import io.flomd.table.model.TableLimit;
 import io.flomd.testing.LiveFolder;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -139,7 +140,7 @@ final class SupervisedNode {
     private boolean isPortFree() throws IOException {
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress("127.0.0.1", address.port()));
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port()));
             return true;
         } catch (BindException inUse) {
             return false;
