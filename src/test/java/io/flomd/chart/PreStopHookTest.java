@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the preStop hook of a cluster node against simulated metrics and DNS records. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class PreStopHookTest {
     private static final String WAITS = "the majority needs this node";
     private static final RenderedChart CHART = Chart.renderValues("{cluster: {enabled: true}, preStopSeconds: 0}");

@@ -17,12 +17,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that an interrupt aborts a wait but never closes a connection, over both TCP and Unix domain sockets. */
+@Tag("slow")
 class ClientInterruptsTest {
     private static final int ROUNDS = 300;
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -13,12 +13,14 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs many clients against three in-process nodes that stop, restart and freeze. Every request must be granted or time
  * out, and nothing may leak.
  */
+@Tag("slow")
 class FailoverStressTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int CLIENTS = 64;

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * leads.
  */
 @MostlyWaits
+@Tag("slow")
 class LeaderElectionTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int CANDIDATES = 3;

@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a scheduled job runs once, or that its client says why it did not. */
+@Tag("slow")
 class ScheduledJobsTest extends ClientFixture {
     private static final LockRequest JOB = LockRequest.of("/job");
     private static final Duration HOUR = Duration.ofHours(1);

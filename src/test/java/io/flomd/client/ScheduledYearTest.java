@@ -7,10 +7,12 @@ import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ScheduledYearTest {
     @ParameterizedTest
     @CsvSource({"day, 0, 02:30, 0", "day, 0, 00:00, 0", "day@23:00, 0, 23:30, 60", "day, 1, , 5", "hour, 0, , 5"})

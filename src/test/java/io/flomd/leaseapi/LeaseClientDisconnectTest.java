@@ -17,11 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests lease clients that disconnect before they have received their response. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class LeaseClientDisconnectTest {
     private static final int REQUESTS = Integer.getInteger("requests", 1_000);
     private static final int LEASES = 16;

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,7 @@ import tools.jackson.databind.JsonNode;
 /** Checks that, in a cluster below table level 4, a request for several locks acquires either all of them or none. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class SeveralLocksTest {
     private final ApiServer server = new ApiServer(LockTable.LEVEL_3);
     private String anna = "";

@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests elections when storing a vote on disk takes longer than the election timeout. */
 @Isolated("votes of all nodes in this process are slow")
+@Tag("slow")
 class ElectionTimeoutTest {
     private static final String REQUEST_VOTE = "RaftServerImpl.requestVote";
     /** The time to store a vote, which exceeds the election timeout of {@link TestNodes}. */

@@ -6,9 +6,11 @@ import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.ReplicatedStateMachine.Pulse;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class StallMonitorTest {
     @Test
     void anotherNodeTakesOverWhileStateMachineOfLeaderHangs(@TempDir Path root) throws IOException {

@@ -12,10 +12,12 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.locks.DistributedLock;
 
 /** Checks that a registry retains nothing for unlocked keys, even after many locks and interrupts. */
+@Tag("slow")
 class FlomLockRegistryLeakTest {
     private static final int KEYS = Integer.getInteger("keys", 5_000);
     private static final int INTERRUPTS = Integer.getInteger("interrupts", 300);

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
 /** Checks that a shutdown lets running jobs finish before it releases their locks. */
 @MostlyWaits
+@Tag("slow")
 class GracefulShutdownTest {
     /**
      * Spring Boot waits for scheduled jobs either when it stops beans or when it destroys them. It does not wait for

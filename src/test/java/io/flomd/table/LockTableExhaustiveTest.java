@@ -16,6 +16,7 @@ import io.flomd.testing.TestLimits;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that every short sequence of commands for one resource has the same effects on the table as on the reference
  * table.
  */
+@Tag("slow")
 class LockTableExhaustiveTest {
     private static final ResourceName RESOURCE = ResourceName.of("a");
     private static final LockMode[] MODES = {LockMode.PR, LockMode.EX, LockMode.CW};

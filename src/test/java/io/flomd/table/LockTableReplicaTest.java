@@ -14,6 +14,7 @@ import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Checks that tables that apply the same commands are byte-for-byte equal, even if one of them was restored from a
  * snapshot.
  */
+@Tag("slow")
 class LockTableReplicaTest {
     private static final int MIXED_TRACES = 400;
     private static final int TRACES_WITH_LEASES = 100;
