@@ -5,8 +5,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets trials take turns at the work that needs all cores, which is starting processes. A trial that only waits holds
- * no turn. A trial that is under way goes before all new ones, so that few processes are alive at a time. Thread-safe.
+ * Lets trials take turns at the work that needs all cores, such as starting processes. A trial that only waits holds no
+ * turn. A trial that is under way goes before all new ones, so that few processes are alive at a time. Thread-safe.
  */
 final class Cores {
     private final Lock admission = new ReentrantLock(true);

@@ -188,10 +188,11 @@ final class Deployment implements AutoCloseable {
         startProxy();
     }
 
-    void revoke(String token) {
+    /** Revokes locks with one process, because more would start slowly while the first jobs are being stopped. */
+    void revoke(List<String> tokens) {
         nodes.curl(
                 holderNode,
-                "/api/v1/locks/" + token + "?reason=test",
+                "/api/v1/locks/{" + String.join(",", tokens) + "}?reason=test",
                 "-m30",
                 "-XDELETE",
                 "-HAuthorization: Bearer " + OPERATOR_TOKEN);

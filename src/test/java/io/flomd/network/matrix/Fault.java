@@ -125,7 +125,7 @@ enum Fault {
                 site.holderHost.run(
                         "nft",
                         "add table ip fault; add chain ip fault out { type filter hook output priority 0; policy drop; }");
-            case REVOCATION -> holders.forEach(job -> site.revoke(job.awaitToken()));
+            case REVOCATION -> site.revoke(holders.stream().map(Job::awaitToken).toList());
             case PROXY_DIES -> site.replaceProxy();
             case REBOOT -> {
                 nodes.stop(node);

@@ -18,13 +18,18 @@ record Plan(List<Cell> cells) {
                 .toList();
     }
 
-    /**
-     * Returns the same cell for all cells of a group. Jobs that start need idle servers. Jobs that end leave locks that
-     * outlast the patience of other cells' waiters. Locks are revoked one by one, which would miss a second handover.
-     */
+    /** Returns the same cell for all cells of a group. */
     private static Cell representative(Cell cell) {
-        boolean joinsHolders = cell.moment().isHandover() && cell.fault() != Fault.REVOCATION;
-        return new Cell(cell.layout(), false, cell.fault(), joinsHolders ? Moment.HOLDING : cell.moment());
+        return needsOwnServers(cell) ? cell : new Cell(cell.layout(), false, cell.fault(), Moment.HOLDING);
+    }
+
+    private static boolean needsOwnServers(Cell cell) {
+        // Jobs that start need idle servers. Jobs that end can leave locks that outlast the patience of other waiters.
+        if (cell.moment() == Moment.STARTING || cell.moment() == Moment.ENDING) {
+            return true;
+        }
+        // These faults take CPU time while the clock runs, and the reactions of more clients would delay them.
+        return cell.fault() == Fault.REVOCATION || cell.fault().restartsAtOnce();
     }
 
     Layout layout() {

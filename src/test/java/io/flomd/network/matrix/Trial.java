@@ -159,14 +159,20 @@ final class Trial {
         group.forEach(contest -> watchUntil(group, contest.nextDeadline(timeline), contest::isDecided));
     }
 
-    private static void finish(List<Contest> group, Timeline timeline) {
+    private void finish(List<Contest> group, Timeline timeline) throws IOException {
         for (Contest contest : group) {
             watchUntil(
                     group,
                     contest.holderDeadline(timeline),
                     () -> !contest.holder().isRunning());
         }
-        group.forEach(Contest::finish);
+        // These handovers are timed, and dozens of clients run their code for the first time.
+        cores.use(() -> {
+            group.forEach(Contest::finish);
+            Pause.until(
+                    System.currentTimeMillis() + Timers.HANDOVER + Judge.SLACK_MILLIS,
+                    () -> group.stream().allMatch(Contest::isDecided));
+        });
         awaitEnd(group);
     }
 
