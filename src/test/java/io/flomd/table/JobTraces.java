@@ -53,7 +53,7 @@ final class JobTraces {
         final @Nullable JobPeriod period = oneIn(12) ? null : new JobPeriod(oneIn(8) ? 1_440 : 60, 0);
         final RunId run = period == null ? RunId.named("r" + random.nextInt(2)) : someRun(period);
         final int retries = random.nextInt(3);
-        final long overdueMillis = random.nextInt(3) * 60 * MINUTE_MILLIS;
+        final long overdueMillis = random.nextInt(3) * 60L * MINUTE_MILLIS;
         final long keepMicros = oneIn(8) ? 3 * SECOND_MICROS : 0;
         int stage;
         boolean isDone;
@@ -183,7 +183,7 @@ final class JobTraces {
 
     /** The time of day runs faster than the table's time, and sometimes goes back. */
     private void passTime() {
-        wallMillis += random.nextInt(-1, 4) * 20 * MINUTE_MILLIS;
+        wallMillis += random.nextInt(-1, 4) * 20L * MINUTE_MILLIS;
         nowMicros += (oneIn(20) ? 10 : 1) * SECOND_MICROS;
         add(new LockCommand.Tick(nowMicros, nowMicros, true));
     }
