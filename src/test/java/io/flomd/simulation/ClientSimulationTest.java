@@ -86,7 +86,7 @@ class ClientSimulationTest {
                 RUNS,
                 random -> new ClientSimulation(random).run().outcomes.forEach(one -> seen.merge(one, 1, Integer::sum)));
         System.out.println("outcomes of the jobs: " + seen);
-        if (Long.getLong("seed") == null) {
+        if (!Seeds.isSingle()) {
             assertThat(seen).containsOnlyKeys(SimulatedApplication.Outcome.values());
         }
     }

@@ -233,6 +233,10 @@ final class Deployment implements AutoCloseable {
         Files.deleteIfExists(hangingDiskLink());
     }
 
+    boolean hasHangingDisk() {
+        return Files.isSymbolicLink(hangingDiskLink());
+    }
+
     /** Returns what the servers have logged since their last start. */
     String logs() {
         return nodes.names().stream().map(nodes::log).collect(Collectors.joining("\n"));

@@ -125,7 +125,8 @@ final class Programs {
 
     /** Runs a program that must succeed, and returns its output. */
     private static String run(String... command) {
-        return Commands.run(List.of(command));
+        return Commands.run(
+                Stream.concat(Stream.of("timeout", "3m"), Stream.of(command)).toList());
     }
 
     /** Returns the shared library that lets a server's disk hang. */

@@ -97,17 +97,17 @@ class ScheduledJobsIT {
             List<Period> periods = new ArrayList<>();
             Runnable repair = () -> {};
             for (int period = 0; period < PERIODS; period++) {
-                long end = System.nanoTime() + PERIOD.toNanos();
+                long end = System.currentTimeMillis() + PERIOD.toMillis();
                 for (String form : List.of("", KEEP_IF)) {
                     periods.add(start(site, hosts, folder.resolve("job" + periods.size()), form));
                 }
                 if (period % FAULT_PERIODS == 1) {
-                    awaitMoment(end - random.nextLong(PERIOD.toNanos()));
+                    Pause.until(end - random.nextLong(PERIOD.toMillis()));
                     repair = strike(site.nodes, hosts);
                 } else if (period % FAULT_PERIODS == FAULT_PERIODS / 2) {
                     repair.run();
                 }
-                awaitMoment(end);
+                Pause.until(end);
             }
             periods.forEach(period -> period.calls.forEach(ScheduledJobsIT::awaitEnd));
             judge(periods, new PeriodJudge(probe.awaitGrant()));
@@ -117,10 +117,6 @@ class ScheduledJobsIT {
     private static Call awaitEnd(Job job) {
         await().atMost(Job.START_LIMIT).pollDelay(Duration.ZERO).until(job::hasExited);
         return job.call();
-    }
-
-    private static void awaitMoment(long nanos) {
-        await().pollInterval(Duration.ofMillis(10)).until(() -> System.nanoTime() - nanos >= 0);
     }
 
     private Period start(Deployment site, List<Host> hosts, Path file, String form) throws IOException {

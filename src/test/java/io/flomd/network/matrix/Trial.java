@@ -136,7 +136,8 @@ final class Trial {
                     .collect(Collectors.toMap(contest -> contest, contest -> new Timeline(stopFrom, nextFrom, 0)));
         }
         boolean frozen = fault == Fault.CLIENT_FROZEN;
-        awaitDecisions(frozen ? contests : others);
+        // A fault that ends here must first have outlasted the longest lease.
+        awaitDecisions(frozen || site.hasHangingDisk() ? contests : others);
         int elections = site.extraElections();
         site.resume();
         if (frozen) {
