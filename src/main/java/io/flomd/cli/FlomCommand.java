@@ -46,6 +46,9 @@ public final class FlomCommand {
      */
     private final String mark;
 
+    /** Whether the user has set the JVM's zone. The JVM sets the same property when it first needs its default zone. */
+    private final boolean hasJavaZone = !System.getProperty("user.timezone", "").isEmpty();
+
     FlomCommand(CommandContext context) {
         this(context, null);
     }
@@ -270,7 +273,7 @@ public final class FlomCommand {
             LockRequester requester = new LockRequester(client, settings, context, trace);
             ScheduledRun job = settings.once == null
                     ? null
-                    : new ScheduledRun(client, requester, settings, output, trace.seesWaits());
+                    : new ScheduledRun(client, requester, settings, output, trace.seesWaits(), zone());
             HeldLock lock = job != null
                     ? job.acquire()
                     : fallback == null ? requester.acquire() : fallback.acquireIfPossible(requester);
@@ -291,6 +294,16 @@ public final class FlomCommand {
         }
     }
 
+    /** Returns the zone of a scheduled job's calendar, or null for that of the JVM. */
+    private @Nullable SystemZone zone() {
+        return hasJavaZone
+                ? null
+                : new SystemZone(
+                        SystemZone.findDate(context.environment()),
+                        context.environment(),
+                        warning -> output.err("flom: warning: " + EscapedText.of(warning)));
+    }
+
     private void printGrant(HeldLock lock, CommandSettings settings) {
         if (lock.warning() != null) {
             output.err("flom: " + lock.warning());
@@ -305,7 +318,7 @@ public final class FlomCommand {
     }
 
     /** Returns the program name that other clients see. Arguments are omitted, because they may be secret. */
-    private static String programOf(List<String> words) {
+    static String programOf(List<String> words) {
         String path = words.get(0);
         return path.substring(path.lastIndexOf('/') + 1);
     }

@@ -4,6 +4,7 @@ import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.options.CommandSettings.KeepIf;
 import io.flomd.cli.process.ChildCommand;
 import io.flomd.cli.process.ExecFailure;
+import io.flomd.cli.process.Interruption;
 import io.flomd.cli.process.KillWatcher;
 import io.flomd.cli.process.Launcher;
 import io.flomd.cli.process.ProcessTree;
@@ -110,6 +111,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         SignalForwarding signals = context.ownsProcess()
                 ? SignalForwarding.begin(settings.ignoredSignals, output, launcher)
                 : SignalForwarding.none();
+        if (job != null) {
+            signals.watchGroup();
+        }
         ProcessTree started = new ProcessTree(mark, settings.termination());
         StartedCommand process;
         try {
@@ -140,6 +144,8 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         // Print after the release, so that a full stderr pipe cannot keep the lock held.
         if (launcher != null && launcher.isUnable()) {
             printUnable(words, settings, context);
+        } else if (job != null) {
+            job.explainStatus();
         }
         return isRecorded ? status : settings.status(ExitCase.LOST);
     }
@@ -170,6 +176,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         }
         TimeLimit limit = settings.holdMillis > 0 && settings.terminatesOnLoss() ? new TimeLimit() : null;
         int status = await(process);
+        Interruption interruption = signals.interruption();
         boolean terminated = awaitTerminator();
         if (limit != null) {
             limit.interrupt();
@@ -181,7 +188,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             isStoppedByLoss = !isHoldExpired;
             return isHoldExpired ? ExitStatus.HOLD_EXPIRED : settings.status(ExitCase.LOST);
         }
-        return status;
+        return job == null ? status : job.statusAfter(interruption, status);
     }
 
     /**

@@ -3,9 +3,11 @@ package io.flomd.client;
 import io.flomd.client.transport.Times;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobMessage.Step;
+import io.flomd.resource.JobPeriod;
 import io.flomd.resource.JobVerdict;
 import io.flomd.resource.LockMode;
 import io.flomd.text.EscapedText;
+import io.flomd.text.TimeWithUnit;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.ReturnCode;
@@ -30,10 +32,16 @@ public final class JobCall {
     /** The exit status that is recorded for work that has thrown an exception. */
     public static final int THROWN = 1;
 
+    /** How often a caller that waits between attempts renews its host's place, and looks for a success. */
+    private static final long RETRY_CHECK_MILLIS = 10_000;
+
+    private static final long FIRST_ATTEMPT_CHECK_MILLIS = 100;
+
     private final FlomClient client;
     private final LeaseDriver lease;
     private final LockRequest request;
     private final Consumer<FlomException> onOutage;
+    private final JobCaller caller;
     private final JobMessage first;
     private final long startNanos = System.nanoTime();
     private final long waitMillis;
@@ -45,6 +53,11 @@ public final class JobCall {
     /** The server's latest description of the run. */
     private String state = "";
 
+    /** What the questions add to {@link #first}, until a server turns out not to support it. */
+    private JobMessage.Details details;
+
+    private JobVerdict verdict = JobVerdict.DUE;
+    private long retryInMillis;
     private @Nullable String holder;
     private volatile boolean isLeaving;
 
@@ -56,6 +69,17 @@ public final class JobCall {
      *     suitable}
      */
     public JobCall(FlomClient client, LockRequest request, OncePer once, Consumer<FlomException> onOutage) {
+        this(client, request, once, onOutage, JobCaller.LIBRARY);
+    }
+
+    /** Begins a call of the {@code flom} command. */
+    public JobCall(
+            FlomClient client,
+            LockRequest request,
+            OncePer schedule,
+            Consumer<FlomException> onOutage,
+            JobCaller caller) {
+        OncePer once = caller.zone() == null ? schedule : schedule.withOffsets(caller.zone());
         requireSuitable(request);
         if (client.lease == null) {
             throw new IllegalArgumentException(
@@ -68,6 +92,8 @@ public final class JobCall {
         this.request = request;
         this.onOutage = onOutage;
         this.first = once.firstMessage(request.resource(), UUID.randomUUID().getLeastSignificantBits(), nowMillis);
+        this.caller = caller;
+        this.details = once.details(caller.program(), nowMillis);
         this.waitMillis = Math.min(
                 once.waitMillis(nowMillis),
                 request.mayWait() && !request.waitsForever() ? request.waitLimitMillis() : Long.MAX_VALUE);
@@ -109,6 +135,25 @@ public final class JobCall {
 
     /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
     public @Nullable HeldLock acquire() throws InterruptedException {
+        HeldLock lock = attempt();
+        while (lock == null && verdict == JobVerdict.FAILED) {
+            awaitRetry();
+            lock = attempt();
+        }
+        return lock;
+    }
+
+    /** Waits without the locks, because other jobs may need them and a hold time would run out. */
+    private void awaitRetry() throws InterruptedException {
+        caller.onRetryWait().accept(describeRetry());
+        while (ask(Step.WAIT, leftMillis()) == JobVerdict.FAILED) {
+            client.calls.pause(Math.min(retryInMillis, RETRY_CHECK_MILLIS));
+            serverWait(leftMillis()).connect(client);
+        }
+    }
+
+    /** Returns null if the run has succeeded, or may not be repeated yet. */
+    private @Nullable HeldLock attempt() throws InterruptedException {
         HeldLock lock = isDue() ? lock() : null;
         boolean hasBegun = false;
         try {
@@ -138,11 +183,11 @@ public final class JobCall {
             return serverWait(leftMillis()).acquire(client, request.notWaiting(), true);
         } catch (LockNotAcquiredException busy) {
             if (busy.reason() != LockNotAcquiredException.Reason.BUSY || !request.mayWait()) {
-                requireSuccess(busy);
+                requireOutcome(busy);
                 return null;
             }
         }
-        if (ask(Step.WAIT, leftMillis()) == JobVerdict.SUCCEEDED) {
+        if (hasOutcome(ask(Step.WAIT, leftMillis()))) {
             return null;
         }
         try {
@@ -154,13 +199,13 @@ public final class JobCall {
                                     : request.waitingAtMost(Duration.ofMillis(leftMillis())),
                             true);
         } catch (LockNotAcquiredException late) {
-            requireSuccess(late);
+            requireOutcome(late);
             return null;
         }
     }
 
-    /** Throws the refusal, unless the run has succeeded meanwhile and somebody else holds the lock now. */
-    private void requireSuccess(LockNotAcquiredException refusal) throws InterruptedException {
+    /** Throws the refusal, unless an attempt has ended meanwhile and somebody else holds the lock now. */
+    private void requireOutcome(LockNotAcquiredException refusal) throws InterruptedException {
         if (!refusal.isConflict()) {
             throw refusal;
         } else if (isDue()) {
@@ -169,22 +214,47 @@ public final class JobCall {
     }
 
     /**
-     * Returns false if the run has succeeded, and true if it still may.
+     * Returns false if the run has succeeded or may not be repeated yet, and otherwise true.
      *
      * @throws JobFailedException if this caller cannot make it succeed
      */
     public boolean isDue() throws InterruptedException {
         // Opening the lease first also rules out the original server, which would exit on a long message.
         serverWait(leftMillis()).connect(client);
-        return ask(Step.CHECK, leftMillis()) != JobVerdict.SUCCEEDED;
+        return !hasOutcome(ask(Step.CHECK, leftMillis()));
     }
 
-    /** Begins an attempt while the client holds the lock. Returns false if the run has succeeded meanwhile. */
+    private static boolean hasOutcome(JobVerdict verdict) {
+        return verdict == JobVerdict.SUCCEEDED || verdict == JobVerdict.FAILED;
+    }
+
+    /**
+     * Returns whether the run is under way or has succeeded, for a caller that has found the lock busy.
+     *
+     * @param patience how long to wait, because another caller holds the lock for a moment before its attempt begins
+     */
+    public boolean isRunElsewhere(Duration patience) throws InterruptedException {
+        long end = elapsedMillis() + patience.toMillis();
+        try {
+            for (long pause = FIRST_ATTEMPT_CHECK_MILLIS;
+                    verdict != JobVerdict.RUNNING && ask(Step.CHECK, 1) == JobVerdict.DUE && elapsedMillis() < end;
+                    pause *= 2) {
+                client.calls.pause(Math.min(pause, end - elapsedMillis()));
+            }
+        } catch (FlomException | IllegalStateException failedOrUnknown) {
+            return false;
+        }
+        return verdict == JobVerdict.RUNNING || verdict == JobVerdict.SUCCEEDED;
+    }
+
+    /**
+     * Begins an attempt while the client holds the lock. Returns false if the run is no longer {@linkplain #isDue due}.
+     */
     public boolean begin() throws InterruptedException {
         // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
         return switch (ask(Step.BEGIN, Long.MAX_VALUE)) {
             case STARTED -> true;
-            case SUCCEEDED -> false;
+            case SUCCEEDED, FAILED -> false;
             case RUNNING -> throw busy();
             default ->
                 throw new FlomException(
@@ -193,9 +263,24 @@ public final class JobCall {
         };
     }
 
-    /** Returns what the user should know about an attempt that has begun. */
+    /**
+     * Returns what the user should know about an attempt that has begun, or about the success that made this call skip.
+     */
     public List<String> warnings() {
         return List.copyOf(warnings);
+    }
+
+    /** Says which period a success of this call uses up. Returns null for a named run. */
+    public @Nullable String describePeriod() {
+        JobPeriod period = first.period();
+        return period == null || first.run().isNamed()
+                ? null
+                : subject() + "this is the run for " + first.run() + "; its success uses up the period "
+                        + period.span(first.run().boundary());
+    }
+
+    private String describeRetry() {
+        return describe() + "; the next attempt may begin in " + TimeWithUnit.of((retryInMillis + 999) / 1_000 * 1_000);
     }
 
     /** Returns the server's latest description of the run. */
@@ -234,11 +319,11 @@ public final class JobCall {
                         client.settings().reconnectTimeout(),
                         client.settings().nodeTimeout(),
                         client.leaseLeft().orElse(Duration.ZERO)));
-                send(
+                read(send(
                         step,
                         status,
                         Call.begin(client.settings(), false)
-                                .waiting(ServerWait.of(time, time, time, this::onReportOutage)));
+                                .waiting(ServerWait.of(time, time, time, this::onReportOutage))));
             }
         } catch (FlomException | IllegalStateException | InterruptedException e) {
             throw new FlomException(
@@ -276,19 +361,35 @@ public final class JobCall {
 
     private JobVerdict ask(Step step, long limitMillis) throws InterruptedException {
         secret = Objects.requireNonNullElse(lease.secret(), secret);
-        return send(step, 0, Call.begin(client.settings(), true).waiting(serverWait(limitMillis)));
+        FlomMessage.LockAnswer answer =
+                send(step, 0, Call.begin(client.settings(), true).waiting(serverWait(limitMillis)));
+        if (verdictOf(answer) != JobVerdict.REFUSED || first.with(details).isPlain()) {
+            return read(answer);
+        }
+        // A server below table level 7 refuses the details. Any other refusal will be repeated without them.
+        if (details.retryAfterMillis() > 0) {
+            addWarning(
+                    "the server does not keep the time between attempts; that requires flomd 1.3.0 and table level 7");
+        }
+        details = JobMessage.Details.NONE;
+        return ask(step, limitMillis);
     }
 
-    private JobVerdict send(Step step, int status, Call call) throws InterruptedException {
+    private FlomMessage.LockAnswer send(Step step, int status, Call call) throws InterruptedException {
         // The time continues from the start of the call, so that the server checks the clock that chose the period.
-        return read(
-                client.calls.ask(call, server -> server.tellJob(secret, first.next(step, elapsedMillis(), status))));
+        return client.calls.ask(
+                call, server -> server.tellJob(secret, first.with(details).next(step, elapsedMillis(), status)));
     }
 
+    private static @Nullable JobVerdict verdictOf(FlomMessage.LockAnswer answer) {
+        return answer.lease() == null ? null : JobVerdict.of(answer.lease().state());
+    }
+
+    /** Returns {@link JobVerdict#FAILED} only if this caller can wait for the next attempt. */
     private JobVerdict read(FlomMessage.LockAnswer answer) {
         LeaseReplyAttributes reply = answer.lease();
-        JobVerdict verdict = reply == null ? null : JobVerdict.of(reply.state());
-        if (reply == null || verdict == null) {
+        JobVerdict latest = verdictOf(answer);
+        if (reply == null || latest == null) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
                     subject()
@@ -296,18 +397,36 @@ public final class JobCall {
         }
         state = EscapedText.plain(LeaseRpc.why(reply));
         holder = answer.holder() == null ? null : EscapedText.plain(answer.holder());
-        addWarning(answer.warning());
+        verdict = latest;
+        retryInMillis = reply.leftMillis();
+        if (verdict == JobVerdict.SUCCEEDED) {
+            // The earlier warnings concern an attempt, which this call will not make.
+            warnings.clear();
+            addWarning(answer.warning() == null ? null : stateWithHolder() + "; " + answer.warning());
+        } else {
+            addWarning(answer.warning());
+        }
         return switch (verdict) {
             case DUE, RUNNING, STARTED, RECORDED, SUCCEEDED -> verdict;
-            case FAILED ->
-                throw new JobFailedException(describe()
-                        + (first.retries() == 0 ? "; it is not repeated without retries" : "; no retry is left"));
+            case FAILED -> {
+                requireRetryInTime();
+                yield verdict;
+            }
             case OVERRUN ->
                 throw new JobFailedException(describe() + ", so the run for " + first.run() + " cannot start");
             case HOST_WAITS -> throw busy();
             case AT_LIMIT, REFUSED ->
                 throw new FlomException(ReturnCode.INVALID_OPTION, subject() + "the server refuses the job: " + state);
         };
+    }
+
+    private void requireRetryInTime() {
+        if (retryInMillis <= 0) {
+            throw new JobFailedException(describe()
+                    + (first.retries() == 0 ? "; it is not repeated without retries" : "; no retry is left"));
+        } else if (!request.mayWait() || retryInMillis >= leftMillis()) {
+            throw new JobFailedException(describeRetry() + ", which is longer than this call may wait");
+        }
     }
 
     private LockNotAcquiredException busy() {

@@ -6,12 +6,12 @@ import io.flomd.resource.JobPeriod;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
 import io.flomd.text.TimeWithUnit;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Objects;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +27,21 @@ public final class OncePer {
     private final @Nullable JobPeriod period;
     private final @Nullable RunId named;
     private final int retries;
+    private final long retryAfterMillis;
     private final long overdueMillis;
-    private final @Nullable ZoneId zone;
+    private final @Nullable UtcOffsets zone;
 
     private OncePer(
-            @Nullable JobPeriod period, @Nullable RunId named, int retries, long overdueMillis, @Nullable ZoneId zone) {
+            @Nullable JobPeriod period,
+            @Nullable RunId named,
+            int retries,
+            long retryAfterMillis,
+            long overdueMillis,
+            @Nullable UtcOffsets zone) {
         this.period = period;
         this.named = named;
         this.retries = retries;
+        this.retryAfterMillis = retryAfterMillis;
         this.overdueMillis = overdueMillis;
         this.zone = zone;
     }
@@ -43,12 +50,13 @@ public final class OncePer {
      * Runs a job once in each period.
      *
      * @param period {@code minute}, {@code hour}, {@code day}, {@code week}, {@code month}, or a time that divides an
-     *     hour or a day, such as {@code 15m}. Its beginning may follow, as in {@code day@23:00}
+     *     hour or a day, such as {@code 15m}. Its beginning may follow, as in {@code day@23:00}. Spellings such as
+     *     {@code daily} and {@code 15min} are accepted too
      * @throws IllegalArgumentException if the period is invalid
      */
     public static OncePer period(String period) {
         JobPeriod parsed = JobPeriod.parse(period);
-        return new OncePer(parsed, null, 0, parsed.minutes() * MINUTE_MILLIS * 3 / 2, null);
+        return new OncePer(parsed, null, 0, 0, parsed.minutes() * MINUTE_MILLIS * 3 / 2, null);
     }
 
     /**
@@ -57,7 +65,7 @@ public final class OncePer {
      * @param id 1 to 100 ASCII letters, digits and the characters {@code ._:/+=@-}
      */
     public static OncePer runId(String id) {
-        return new OncePer(null, RunId.named(id), 0, 0, null);
+        return new OncePer(null, RunId.named(id), 0, 0, 0, null);
     }
 
     /**
@@ -65,7 +73,7 @@ public final class OncePer {
      * says when the job is overdue.
      */
     public OncePer withRunId(String id) {
-        return new OncePer(period, RunId.named(id), retries, overdueMillis, zone);
+        return new OncePer(period, RunId.named(id), retries, retryAfterMillis, overdueMillis, zone);
     }
 
     /**
@@ -77,7 +85,21 @@ public final class OncePer {
             throw new IllegalArgumentException(
                     "the number of retries is " + count + "; expected 0 to " + JobMessage.MAX_RETRIES);
         }
-        return new OncePer(period, named, count, overdueMillis, zone);
+        return new OncePer(period, named, count, retryAfterMillis, overdueMillis, zone);
+    }
+
+    /**
+     * Like {@link #withRetries(int)}, but an attempt begins no sooner than this time, at most 31 days, after the
+     * previous one has ended. A caller waits for that without the lock, if its request and its period leave it enough
+     * time. Otherwise it gets a {@link JobFailedException}.
+     */
+    public OncePer withRetries(int count, Duration after) {
+        long millis = Times.millis(after);
+        if (after.isNegative() || millis > JobMessage.MAX_RETRY_AFTER_MILLIS) {
+            throw new IllegalArgumentException("the time between attempts is " + TimeWithUnit.of(millis)
+                    + "; expected 0 to " + TimeWithUnit.of(JobMessage.MAX_RETRY_AFTER_MILLIS));
+        }
+        return new OncePer(period, named, retries, millis, overdueMillis, zone).withRetries(count);
     }
 
     /** Returns a copy whose job is overdue this long after its last success. The default is one and a half periods. */
@@ -87,14 +109,18 @@ public final class OncePer {
             throw new IllegalArgumentException("the overdue time is " + TimeWithUnit.of(millis) + "; expected 1ms to "
                     + TimeWithUnit.of(JobMessage.MAX_OVERDUE_MILLIS));
         }
-        return new OncePer(period, named, retries, millis, zone);
+        return new OncePer(period, named, retries, retryAfterMillis, millis, zone);
     }
 
     /**
      * Returns a copy that uses the calendar of this zone instead of the JVM's. Periods of up to an hour always use UTC.
      */
     public OncePer inZone(ZoneId other) {
-        return new OncePer(period, named, retries, overdueMillis, Objects.requireNonNull(other));
+        return withOffsets(UtcOffsets.of(Objects.requireNonNull(other)));
+    }
+
+    OncePer withOffsets(UtcOffsets other) {
+        return new OncePer(period, named, retries, retryAfterMillis, overdueMillis, other);
     }
 
     /** Returns the first message of a call that begins at this time. */
@@ -105,6 +131,20 @@ public final class OncePer {
         return new JobMessage(JobMessage.Step.CHECK, job, period, run, caller, nowMillis, retries, overdueMillis, 0);
     }
 
+    /**
+     * Returns the details of a call that begins at this time.
+     *
+     * @param program the base name of the program that {@code flom} runs; empty for other callers
+     */
+    JobMessage.Details details(String program, long nowMillis) {
+        CRC32 checksum = new CRC32();
+        checksum.update(program.getBytes(StandardCharsets.UTF_8));
+        long start = period == null || named != null
+                ? 0
+                : millisOf(period, period.boundaryOf(minuteOf(period, nowMillis)) + period.shift());
+        return new JobMessage.Details(checksum.getValue(), start, retryAfterMillis);
+    }
+
     /** Returns how long a call that begins at this time may wait; {@link Long#MAX_VALUE} for no limit. */
     long waitMillis(long nowMillis) {
         if (period == null) {
@@ -112,9 +152,7 @@ public final class OncePer {
         } else if (named != null) {
             return period.minutes() * MINUTE_MILLIS;
         }
-        LocalDateTime end =
-                LocalDateTime.ofEpochSecond(period.endOf(minuteOf(period, nowMillis)) * 60, 0, ZoneOffset.UTC);
-        return end.atZone(zoneOf(period)).withLaterOffsetAtOverlap().toInstant().toEpochMilli() - nowMillis;
+        return millisOf(period, period.endOf(minuteOf(period, nowMillis))) - nowMillis;
     }
 
     /**
@@ -130,13 +168,16 @@ public final class OncePer {
     }
 
     private long minuteOf(JobPeriod of, long nowMillis) {
-        Instant time = Instant.ofEpochMilli(nowMillis + EARLY_MILLIS);
-        return Math.floorDiv(
-                time.getEpochSecond() + zoneOf(of).getRules().getOffset(time).getTotalSeconds(), 60);
+        long instant = Math.floorDiv(nowMillis + EARLY_MILLIS, 1_000);
+        return Math.floorDiv(instant + zoneOf(of).at(instant), 60);
     }
 
-    private ZoneId zoneOf(JobPeriod of) {
-        return of.isUtc() ? ZoneOffset.UTC : zone == null ? ZoneId.systemDefault() : zone;
+    private long millisOf(JobPeriod of, long minute) {
+        return zoneOf(of).instantOf(minute * 60) * 1_000;
+    }
+
+    private UtcOffsets zoneOf(JobPeriod of) {
+        return of.isUtc() ? UtcOffsets.of(ZoneOffset.UTC) : zone == null ? UtcOffsets.of(ZoneId.systemDefault()) : zone;
     }
 
     @Override

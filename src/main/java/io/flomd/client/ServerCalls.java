@@ -113,6 +113,12 @@ final class ServerCalls {
         return connecting.size();
     }
 
+    /** Waits between two calls, and throws an {@link IllegalStateException} as soon as the client is closed. */
+    void pause(long millis) throws InterruptedException {
+        changes.await(() -> closed, System.nanoTime() + Times.nanosOfMillis(Math.max(0, millis)), true);
+        requireOpen();
+    }
+
     void requireOpen() {
         if (closed) {
             throw Refusals.clientClosed();

@@ -35,7 +35,7 @@ public final class JobGauges {
         this.clock = clock;
         add(meters, LockMeters.JOB_LAST_SUCCESS, job -> job.successMillis() / MILLIS);
         add(meters, LockMeters.JOB_LAST_DURATION, this::lastDuration);
-        add(meters, LockMeters.JOB_FAILED, job -> job.hasFailed() ? 1 : 0);
+        add(meters, LockMeters.JOB_FAILED, job -> job.hasFailed(clock.wallMillis()) ? 1 : 0);
         add(meters, LockMeters.JOB_OVERDUE, job -> job.isOverdue(clock.wallMillis()) ? 1 : 0);
         add(meters, LockMeters.JOB_RUNNING, job -> job.running() == null ? 0 : 1);
         meters.gauge(LockMeters.JOBS, () -> updateSeries(isReady.getAsBoolean()));

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param retries how many failed or lost attempts may precede this caller's
  * @param overdueMillis how long after a success the job is overdue; 0 if the caller does not say
  * @param status the exit status, with {@link Step#END}
+ * @param details {@link Details#NONE} in a plain message, which is all that a server below table level 7 accepts
  */
 public record JobMessage(
         Step step,
@@ -23,14 +24,45 @@ public record JobMessage(
         long clockMillis,
         int retries,
         long overdueMillis,
-        int status) {
+        int status,
+        Details details) {
     /** The first character of an encoded message. No resource name begins with it. */
     public static final String PREFIX = "!";
 
     public static final int MAX_RETRIES = 100;
     public static final long MAX_OVERDUE_MILLIS = 1_000 * 86_400_000L;
 
+    public static final long MAX_RETRY_AFTER_MILLIS = 31 * 86_400_000L;
+
     private static final int FIELDS = 11;
+
+    /**
+     * What a caller adds to its questions from table level 7 on.
+     *
+     * @param program a checksum of the base name of the program that {@code flom} runs; 0 for other callers
+     * @param periodStartMillis when the caller's period began; 0 for a named run
+     * @param retryAfterMillis how long after the end of an attempt this caller may begin the next one
+     */
+    public record Details(long program, long periodStartMillis, long retryAfterMillis) {
+        public static final Details NONE = new Details(0, 0, 0);
+
+        /** @throws IllegalArgumentException if the time between attempts is out of range */
+        public Details {
+            requireRange("time between attempts", retryAfterMillis, MAX_RETRY_AFTER_MILLIS);
+        }
+
+        private String encode() {
+            return program + "," + periodStartMillis + "," + retryAfterMillis;
+        }
+
+        private static Details decode(String text) {
+            String[] numbers = text.split(",", -1);
+            if (numbers.length != 3) {
+                throw new IllegalArgumentException("a job message needs 3 details or none, not " + numbers.length);
+            }
+            return new Details(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), Long.parseLong(numbers[2]));
+        }
+    }
 
     public enum Step {
         /** Asks whether the run is due. */
@@ -58,16 +90,47 @@ public record JobMessage(
         requireRange("overdue time", overdueMillis, MAX_OVERDUE_MILLIS);
     }
 
+    /** Creates a plain message. */
+    public JobMessage(
+            Step step,
+            ResourceName job,
+            @Nullable JobPeriod period,
+            RunId run,
+            long caller,
+            long clockMillis,
+            int retries,
+            long overdueMillis,
+            int status) {
+        this(step, job, period, run, caller, clockMillis, retries, overdueMillis, status, Details.NONE);
+    }
+
     private static void requireRange(String what, long value, long max) {
         if (value < 0 || value > max) {
             throw new IllegalArgumentException(what + " " + value + " is not between 0 and " + max);
         }
     }
 
-    /** Returns a later message of the same call. */
+    /** Returns a later message of the same call. A report is always plain, so that every server stores it. */
     public JobMessage next(Step nextStep, long elapsedMillis, int exitStatus) {
         return new JobMessage(
-                nextStep, job, period, run, caller, clockMillis + elapsedMillis, retries, overdueMillis, exitStatus);
+                nextStep,
+                job,
+                period,
+                run,
+                caller,
+                clockMillis + elapsedMillis,
+                retries,
+                overdueMillis,
+                exitStatus,
+                nextStep.isReport() ? Details.NONE : details);
+    }
+
+    public JobMessage with(Details other) {
+        return new JobMessage(step, job, period, run, caller, clockMillis, retries, overdueMillis, status, other);
+    }
+
+    public boolean isPlain() {
+        return details.program == 0 && details.periodStartMillis == 0 && details.retryAfterMillis == 0;
     }
 
     /**
@@ -77,7 +140,7 @@ public record JobMessage(
     public String encode() {
         return String.join(
                 " ",
-                PREFIX + step.name(),
+                PREFIX + step.name() + (isPlain() ? "" : "+" + details.encode()),
                 period == null ? "" : period.toString(),
                 Integer.toString(run.minutes()),
                 Long.toString(run.boundary()),
@@ -102,8 +165,9 @@ public record JobMessage(
             throw new IllegalArgumentException(
                     "a job message needs " + FIELDS + " fields, of which the last is a resource name");
         }
+        String[] head = fields[0].substring(PREFIX.length()).split("[+]", 2);
         return new JobMessage(
-                Step.valueOf(fields[0].substring(PREFIX.length())),
+                Step.valueOf(head[0]),
                 job,
                 fields[1].isEmpty() ? null : JobPeriod.parse(fields[1]),
                 new RunId(Integer.parseInt(fields[2]), Long.parseLong(fields[3]), fields[4]),
@@ -111,6 +175,7 @@ public record JobMessage(
                 Long.parseLong(fields[6]),
                 Integer.parseInt(fields[7]),
                 Long.parseLong(fields[8]),
-                Integer.parseInt(fields[9]));
+                Integer.parseInt(fields[9]),
+                head.length == 1 ? Details.NONE : Details.decode(head[1]));
     }
 }

@@ -1,5 +1,6 @@
 package io.flomd.resource;
 
+import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.temporal.IsoFields;
@@ -30,6 +31,10 @@ public record JobPeriod(int minutes, int shift) {
     private static final List<String> WORDS = List.of("minute", "hour", "day", "week", "month");
     private static final List<Integer> LENGTHS = List.of(1, HOUR, DAY, WEEK, MONTH);
     private static final List<String> WEEKDAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
+    private static final List<String> ADVERBS = List.of("minutely", "hourly", "daily", "weekly", "monthly");
+
+    /** A capital M is not accepted, because systemd and ISO 8601 use it for months. */
+    private static final String NUMBER_WITH_UNIT = "[0-9]{1,4} ?(m|(?i:mins?|minutes?|h|hrs?|hours?|d|days?))";
 
     /** @throws IllegalArgumentException if the calendar cannot be divided in this way */
     public JobPeriod {
@@ -50,7 +55,7 @@ public record JobPeriod(int minutes, int shift) {
      * @throws IllegalArgumentException if the text is not {@linkplain #ALLOWED allowed}
      */
     public static JobPeriod parse(String text) {
-        String[] parts = text.split("@", 2);
+        String[] parts = expandCronNickname(text).split("@", 2);
         int minutes = lengthOf(parts[0]);
         int shift = parts.length == 1 ? 0 : shiftOf(minutes, parts[1]);
         if (!isValid(minutes, shift)) {
@@ -59,14 +64,26 @@ public record JobPeriod(int minutes, int shift) {
         return new JobPeriod(minutes, shift);
     }
 
-    private static int lengthOf(String word) {
-        if (WORDS.contains(word)) {
-            return LENGTHS.get(WORDS.indexOf(word));
-        } else if (!word.matches("[0-9]{1,4}[mhd]")) {
+    private static String expandCronNickname(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "@hourly" -> "hour";
+            case "@daily", "@midnight" -> "day";
+            case "@weekly" -> "week@sun";
+            case "@monthly" -> "month";
+            default -> text;
+        };
+    }
+
+    private static int lengthOf(String text) {
+        String word = text.toLowerCase(Locale.ROOT);
+        int index = Math.max(WORDS.indexOf(word), ADVERBS.indexOf(word));
+        if (index >= 0) {
+            return LENGTHS.get(index);
+        } else if (!text.matches(NUMBER_WITH_UNIT)) {
             return 0;
         }
-        int unit = word.endsWith("m") ? 1 : word.endsWith("h") ? HOUR : DAY;
-        int minutes = unit * Integer.parseInt(word.substring(0, word.length() - 1));
+        int unit = word.contains("m") ? 1 : word.contains("h") ? HOUR : DAY;
+        int minutes = unit * Integer.parseInt(word.replaceAll("[^0-9]", ""));
         return minutes <= DAY ? minutes : 0;
     }
 
@@ -78,8 +95,18 @@ public record JobPeriod(int minutes, int shift) {
         String[] parts = text.split(",", 2);
         int time = parts.length == 1 ? 0 : timeOf(parts[1]);
         int dayOfMonth = parts[0].matches("[0-9]{1,2}") ? Integer.parseInt(parts[0]) : 0;
-        int days = minutes == WEEK ? WEEKDAYS.indexOf(parts[0].toLowerCase(Locale.ROOT)) : dayOfMonth - 1;
+        int days = minutes == WEEK ? weekdayOf(parts[0]) : dayOfMonth - 1;
         return time < 0 ? time : days * DAY + time;
+    }
+
+    /** Returns 0 for Monday, and -1 unless the text has at least the first three letters of a day's name. */
+    private static int weekdayOf(String text) {
+        for (DayOfWeek day : DayOfWeek.values()) {
+            if (text.length() >= 3 && day.name().startsWith(text.toUpperCase(Locale.ROOT))) {
+                return day.getValue() - 1;
+            }
+        }
+        return -1;
     }
 
     private static int timeOf(String text) {
@@ -132,6 +159,16 @@ public record JobPeriod(int minutes, int shift) {
             case DAY -> date.toString();
             default -> date + "T" + LocalTime.MIDNIGHT.plusMinutes(boundary) + (isUtc() ? "Z" : "");
         };
+    }
+
+    /** Says when the period with this boundary begins and ends. */
+    public String span(long boundary) {
+        long start = boundary + shift;
+        return "from " + clockOf(start) + " to " + clockOf(endOf(start)) + (isUtc() ? " UTC" : "");
+    }
+
+    private static String clockOf(long time) {
+        return dateOf(time) + " " + LocalTime.MIDNIGHT.plusMinutes(time);
     }
 
     private static LocalDate dateOf(long time) {

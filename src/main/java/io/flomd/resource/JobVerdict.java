@@ -18,7 +18,7 @@ public enum JobVerdict {
     /** The caller's report is stored. */
     RECORDED,
     SUCCEEDED,
-    /** The run has failed or was lost, and the caller may not repeat it. */
+    /** The run has failed or was lost, and the caller may not repeat it, or not yet. */
     FAILED,
     /** An earlier run has not ended. */
     OVERRUN,

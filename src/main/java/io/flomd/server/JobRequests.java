@@ -43,12 +43,12 @@ final class JobRequests {
         try {
             message = JobMessage.decode(text);
         } catch (IllegalArgumentException e) {
-            refuse.accept(encode(JobAnswer.refused(String.valueOf(LeaseAnswers.truncate(e.getMessage()))), null));
+            refuse.accept(encode(JobAnswer.refused(String.valueOf(LeaseAnswers.truncate(e.getMessage())))));
             return;
         }
         String obstacle = obstacle(message);
         if (obstacle != null) {
-            refuse.accept(encode(JobAnswer.refused(obstacle), null));
+            refuse.accept(encode(JobAnswer.refused(obstacle)));
             return;
         }
         submit.accept(handle -> {
@@ -64,10 +64,13 @@ final class JobRequests {
         if (!message.step().isReport() && !context.access().allowsLock(subject, lock)) {
             return subject.hasRemovedToken() ? Verdict.TokenRemoved.REASON : LeaseAnswers.DENIED;
         }
-        return context.engine().query(LockTable::level) < LockTable.LEVEL_6
-                ? "the cluster cannot run jobs once per period until all nodes run flomd 1.2.0 or later"
-                        + " and flom.cluster.max-level allows table level 6"
-                : null;
+        int level = context.engine().query(LockTable::level);
+        if (level < LockTable.LEVEL_6) {
+            return "the cluster cannot run jobs once per period until all nodes run flomd 1.2.0 or later"
+                    + " and flom.cluster.max-level allows table level 6";
+        }
+        // A node of 1.2.0 could not read the details in the log. The client repeats its message without them.
+        return level < LockTable.LEVEL_7 && !message.isPlain() ? "the details of a job require table level 7" : null;
     }
 
     /** Returns the answer to the oldest message, which the engine has now applied. */
@@ -78,8 +81,8 @@ final class JobRequests {
             context.listener().onTooManyJobs();
         }
         return answer.verdict() == JobVerdict.STARTED
-                ? encode(new JobAnswer(answer.verdict(), answer.reason(), null), warning(asked))
-                : encode(answer, null);
+                ? encode(new JobAnswer(answer.verdict(), answer.reason(), null).withWarning(warning(asked)))
+                : encode(answer);
     }
 
     /** A server in memory warns at the first run of each job, which is the one that may be a repetition. */
@@ -92,12 +95,15 @@ final class JobRequests {
                 : null;
     }
 
-    private byte[] encode(JobAnswer answer, @Nullable String warning) {
-        LeaseReplyAttributes state = new LeaseReplyAttributes(answer.verdict().word(), 0, 0, answer.reason());
-        byte[] whole = encoder.encode(
-                FlomMessage.LockAnswer.FIRST, ReturnCode.OK, null, null, answer.holder(), state, 0, warning);
-        return whole.length <= LockAnswers.MAX_PLAIN_BYTES
-                ? whole
-                : encoder.answer(FlomMessage.LockAnswer.FIRST, ReturnCode.OK, null, state);
+    private byte[] encode(JobAnswer answer) {
+        byte[] whole = encode(answer, answer.holder());
+        return whole.length <= LockAnswers.MAX_PLAIN_BYTES ? whole : encode(answer, null);
+    }
+
+    private byte[] encode(JobAnswer answer, @Nullable String holder) {
+        LeaseReplyAttributes state =
+                new LeaseReplyAttributes(answer.verdict().word(), 0, answer.retryInMillis(), answer.reason());
+        return encoder.encode(
+                FlomMessage.LockAnswer.FIRST, ReturnCode.OK, null, null, holder, state, 0, answer.warning());
     }
 }

@@ -105,7 +105,11 @@ public @interface Locked {
      */
     String oncePer() default "";
 
-    /** How often later calls may repeat a run of {@link #oncePer} that has failed or was lost. */
+    /**
+     * How often later calls may repeat a run of {@link #oncePer} that has failed or was lost. This makes no call
+     * itself: instances that have skipped the busy lock do not come back. Set {@link #waitFor}, or schedule the method
+     * more often than its period.
+     */
     int retries() default 0;
 
     /**

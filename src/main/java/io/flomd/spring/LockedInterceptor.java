@@ -74,8 +74,14 @@ final class LockedInterceptor implements MethodInterceptor {
         ObservedClient client = client(locked);
         LockRequest request = locked.request(target, call.getArguments());
         ScheduledCall job = locked.once == null ? null : new ScheduledCall(client.client, request, locked.once);
-        ThreadLocks.Call running = job == null || await(job::isDue, request) ? begin(client, locked, request) : null;
+        if (job != null && !await(job::isDue, request)) {
+            return locked.skipped();
+        }
+        ThreadLocks.Call running = begin(client, locked, request);
         if (running == null) {
+            if (job != null) {
+                job.onBusy();
+            }
             return locked.skipped();
         }
         Object result = null;

@@ -5,6 +5,7 @@ import io.flomd.client.FlomException;
 import io.flomd.client.JobCall;
 import io.flomd.client.LockRequest;
 import io.flomd.client.OncePer;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -15,6 +16,9 @@ import org.slf4j.LoggerFactory;
 /** One call of a method with {@link Locked#oncePer}. It decides which outcome the server records. Not thread-safe. */
 final class ScheduledCall {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledCall.class);
+
+    /** How long another instance may take from its grant to the start of its attempt. */
+    private static final Duration ATTEMPT_START = Duration.ofSeconds(1);
 
     private final JobCall call;
 
@@ -36,9 +40,26 @@ final class ScheduledCall {
         return hasBegun;
     }
 
+    /** Logs that the method is skipped because its lock is busy. */
+    void onBusy() {
+        try {
+            if (call.isRunElsewhere(ATTEMPT_START)) {
+                LOG.debug("Skipped: {}", call.describe());
+            } else {
+                LOG.warn(
+                        "Skipped because the lock was busy, although no attempt is under way: {}."
+                                + " Set waitFor to wait longer for the lock.",
+                        call.describe());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private boolean logUnless(boolean runs) {
         if (!runs) {
             LOG.debug("Skipped: {}", call.describe());
+            call.warnings().forEach(LOG::warn);
         }
         return runs;
     }

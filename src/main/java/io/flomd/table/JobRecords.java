@@ -13,30 +13,26 @@ import org.jspecify.annotations.Nullable;
 final class JobRecords {
     private JobRecords() {}
 
-    static void write(JobHistory job, SnapshotWriter out) {
+    static void write(JobHistory job, int level, SnapshotWriter out) {
         JobHistory.Calls calls = job.calls();
         out.writeByte(TableSnapshot.JOB);
         out.writeName(job.name());
         out.writeLong(calls.firstMillis());
         out.writeLong(calls.lastMillis());
-        out.writeOptional(calls.period() == null ? null : calls.period().toString());
+        writePeriod(calls.period(), out);
         out.writeLong(calls.overdueMillis());
         out.writeInt(job.runs().size());
-        job.runs().forEach(run -> writeRun(run, out));
+        job.runs().forEach(run -> writeRun(run, level, out));
         out.writeInt(job.dropped().size());
         job.dropped().forEach(id -> writeId(id, out));
         out.writeLong(job.successMillis());
     }
 
-    static JobHistory read(SnapshotReader in) {
+    static JobHistory read(int level, SnapshotReader in) {
         return new JobHistory(
                 in.readName(),
-                new JobHistory.Calls(
-                        in.readLong(),
-                        in.readLong(),
-                        in.readBoolean() ? JobPeriod.parse(in.readText()) : null,
-                        in.readLong()),
-                readList(in, JobRecords::readRun),
+                new JobHistory.Calls(in.readLong(), in.readLong(), readPeriod(in), in.readLong()),
+                readList(in, reader -> readRun(level, reader)),
                 readList(in, JobRecords::readId),
                 in.readLong());
     }
@@ -54,7 +50,7 @@ final class JobRecords {
         table.jobs.waiters.add(lease, in.readName(), readId(in));
     }
 
-    private static void writeRun(JobRun run, SnapshotWriter out) {
+    private static void writeRun(JobRun run, int level, SnapshotWriter out) {
         writeId(run.id(), out);
         out.writeInt(run.attempt());
         out.writeText(run.holder().name());
@@ -62,21 +58,34 @@ final class JobRecords {
         out.writeLong(run.holder().request());
         out.writeLong(run.holder().caller());
         out.writeLong(run.holder().sinceMicros());
+        if (level >= LockTable.LEVEL_7) {
+            writePeriod(run.origin().period(), out);
+            out.writeLong(run.origin().program());
+        }
         out.writeLong(run.startMillis());
         out.writeLong(run.endMillis());
         out.writeText(run.outcome().name());
         out.writeInt(run.status());
     }
 
-    private static JobRun readRun(SnapshotReader in) {
+    private static JobRun readRun(int level, SnapshotReader in) {
         return new JobRun(
                 readId(in),
                 in.readInt(),
                 new JobRun.Holder(in.readText(), in.readId(), in.readLong(), in.readLong(), in.readLong()),
+                level >= LockTable.LEVEL_7 ? new JobRun.Origin(readPeriod(in), in.readLong()) : JobRun.Origin.UNKNOWN,
                 in.readLong(),
                 in.readLong(),
                 JobRun.Outcome.valueOf(in.readText()),
                 in.readInt());
+    }
+
+    private static void writePeriod(@Nullable JobPeriod period, SnapshotWriter out) {
+        out.writeOptional(period == null ? null : period.toString());
+    }
+
+    private static @Nullable JobPeriod readPeriod(SnapshotReader in) {
+        return in.readBoolean() ? JobPeriod.parse(in.readText()) : null;
     }
 
     private static void writeId(RunId id, SnapshotWriter out) {

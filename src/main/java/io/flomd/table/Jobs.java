@@ -4,7 +4,6 @@ import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobVerdict;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.resource.RunId;
 import io.flomd.table.collection.Items;
 import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.JobHistory;
@@ -16,9 +15,6 @@ import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.TableLimit;
-import io.flomd.text.TimeWithUnit;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +27,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of scheduled jobs, and the rules that decide whether a caller runs its job.
+ * The records of scheduled jobs. {@link JobRules} decides from them whether a caller runs its job.
  *
  * <p>Callers exclude each other with an ordinary lock. The holder asks to begin an attempt, and reports the outcome
  * before it releases the lock. If the lock ends first, the attempt is recorded as lost in the same command, so the next
@@ -43,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class Jobs {
     /** Maximum number of jobs. Together they may also use at most half of {@link TableLimit#TABLE_BYTES}. */
     public static final int MAX_JOBS = 10_000;
-
-    public static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofMinutes(10);
 
     /** A full history with the longest texts. It is counted from the start, so that a known job is never refused. */
     static final long JOB_BYTES = 1_000 + 600L * JobHistory.MAX_RUNS;
@@ -85,7 +79,7 @@ public final class Jobs {
         } else if (own != null) {
             return new JobAnswer(own.isRunning() ? JobVerdict.STARTED : JobVerdict.FAILED, own);
         }
-        String wrongTime = checkTime(message, nowMillis);
+        String wrongTime = JobRules.checkTime(message, nowMillis);
         if (wrongTime != null) {
             return JobAnswer.refused(wrongTime);
         } else if (job == null && !hasRoomFor(message.job())) {
@@ -95,7 +89,8 @@ public final class Jobs {
                             + " jobs and half of flom.locking.max-table-bytes",
                     null);
         }
-        JobAnswer answer = decide(job == null ? JobHistory.empty(message.job(), nowMillis) : job, message, nowMillis);
+        JobAnswer answer =
+                JobRules.decide(job == null ? JobHistory.empty(message.job(), nowMillis) : job, message, nowMillis);
         Lease lease = table.leases.find(key);
         return lease != null && mustWait(message, answer) && waiters.isTakenByOther(lease.session, message)
                 ? new JobAnswer(
@@ -107,39 +102,9 @@ public final class Jobs {
 
     private static boolean mustWait(JobMessage message, JobAnswer answer) {
         return message.step() == JobMessage.Step.WAIT
-                && (answer.verdict() == JobVerdict.DUE || answer.verdict() == JobVerdict.RUNNING);
-    }
-
-    private static @Nullable String checkTime(JobMessage message, long nowMillis) {
-        long allowed = MAX_CLOCK_DIFFERENCE.toMillis();
-        if (message.clockMillis() < nowMillis - allowed || message.clockMillis() > nowMillis + allowed) {
-            return "the caller's clock shows " + Instant.ofEpochSecond(message.clockMillis() / 1_000)
-                    + " and the server's " + Instant.ofEpochSecond(nowMillis / 1_000) + "; they may differ by at most "
-                    + TimeWithUnit.of(allowed);
-        }
-        return JobHistory.isInFuture(message.run(), nowMillis)
-                ? "the period " + message.run() + " has not begun"
-                : null;
-    }
-
-    private static JobAnswer decide(JobHistory job, JobMessage message, long nowMillis) {
-        RunId id = message.run();
-        JobRun success = job.success(id);
-        JobRun last = job.lastAttempt(id);
-        JobRun running = job.running();
-        if (success != null) {
-            return new JobAnswer(JobVerdict.SUCCEEDED, success);
-        } else if (last != null && last.isRunning()) {
-            return new JobAnswer(JobVerdict.RUNNING, last);
-        } else if (last != null && last.attempt() > message.retries()) {
-            return new JobAnswer(JobVerdict.FAILED, last);
-        } else if (last == null && job.mayHaveDropped(id, nowMillis)) {
-            return JobAnswer.refused(
-                    "the period " + id + " is older than the " + JobHistory.MAX_RUNS + " runs that it remembers");
-        } else if (running != null && !running.id().isAfter(id)) {
-            return new JobAnswer(JobVerdict.OVERRUN, running);
-        }
-        return new JobAnswer(JobVerdict.DUE, "the run for " + id + " is still due", null);
+                && (answer.verdict() == JobVerdict.DUE
+                        || answer.verdict() == JobVerdict.RUNNING
+                        || answer.retryInMillis() > 0);
     }
 
     private static @Nullable JobRun ownAttempt(JobHistory job, LeaseKey key, JobMessage message) {
@@ -154,7 +119,7 @@ public final class Jobs {
             report(command);
             return;
         }
-        JobHistory job = checkTime(message, nowMillis) == null ? noteCall(message, nowMillis) : null;
+        JobHistory job = JobRules.checkTime(message, nowMillis) == null ? noteCall(message, nowMillis) : null;
         Lease lease = table.leases.find(command.key());
         if (job == null || lease == null) {
             return;
@@ -206,6 +171,7 @@ public final class Jobs {
                         message.run(),
                         last == null ? 1 : last.attempt() + 1,
                         holder,
+                        table.state.level >= LockTable.LEVEL_7 ? JobRules.originOf(message) : JobRun.Origin.UNKNOWN,
                         nowMillis,
                         0,
                         Outcome.RUNNING,

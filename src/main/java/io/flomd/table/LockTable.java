@@ -89,7 +89,7 @@ public final class LockTable {
      * applied, and it must be the same on all nodes. Every new command or changed effect needs a new level. A cluster
      * switches to that level once all of its nodes support it.
      */
-    public static final int NEWEST_LEVEL = 6;
+    public static final int NEWEST_LEVEL = 7;
 
     /**
      * Level of the tables that were written before table levels existed. Such tables may differ between nodes, so they
@@ -119,6 +119,11 @@ public final class LockTable {
 
     /** First level at which a keep time can depend on the {@link Delivery} of its grant. */
     public static final int LEVEL_6 = 6;
+
+    /**
+     * First level at which an attempt of a scheduled job records its period and program, and a retry can be delayed.
+     */
+    public static final int LEVEL_7 = 7;
 
     /** Number of turns that a compound request misses before it holds some locks while it waits for the others. */
     public static final int MAX_MISSED_TURNS = 3;

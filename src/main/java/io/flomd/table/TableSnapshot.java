@@ -216,7 +216,7 @@ final class TableSnapshot implements Iterator<byte[]> {
             out.writeByte(FAMILY);
             CompoundRecords.write(families.next(), out);
         } else if (jobs.hasNext()) {
-            JobRecords.write(jobs.next(), out);
+            JobRecords.write(jobs.next(), table.state.level, out);
         } else if (endedLeases.hasNext()) {
             Map.Entry<LeaseKey, Long> ending = endedLeases.next();
             out.writeByte(ENDED_LEASE);

@@ -161,6 +161,12 @@ final class OptionProbes {
                 Scene.FREE,
                 reportsJob(job -> job.run().name().equals("seven")));
         add(Options.RETRIES, "=7 --once-per=day", Scene.FREE, reportsJob(job -> job.retries() == 7));
+        add(
+                Options.RETRY_AFTER,
+                "=7s --retries=7 --once-per=day",
+                Scene.FREE,
+                reportsJob(job -> job.details().retryAfterMillis() == 7_000));
+        add(Options.TRUST_EXIT_STATUS, " --once-per=day", Scene.SETTINGS, seen -> seen.settings().trustsExitStatus);
         add(Options.OVERDUE_AFTER, "=7s --once-per=day", Scene.FREE, reportsJob(job -> job.overdueMillis() == 7_000));
         add(HOLD, "=2h", Scene.FREE, requests("hold=72"));
         add(

@@ -65,7 +65,7 @@ class ScheduledRunTest {
         assertEnds(job("--retries=1 --hold=100ms sleep 60"), 95, "--hold");
         assertEnds(job("--retries=1 --status=failed=7 true"), 7, "attempt 2", "status 95", "no retry is left");
         assertThat(job("--retries=2 true")).isEqualTo(SILENT);
-        assertThat(job("false")).isEqualTo(SILENT);
+        assertThat(job("true")).isEqualTo(SILENT);
         assertThat(server.applied)
                 .filteredOn(LeaseCommand.Open.class::isInstance)
                 .extracting("ttlMicros")
@@ -103,6 +103,47 @@ class ScheduledRunTest {
         flom("-r /nightly --take");
         assertEnds(job("-o 0 true"), 98, "is still due");
         assertEnds(job("-o 2s true"), 98, "is still due");
+    }
+
+    @Test
+    void skipWarnsIfAnotherProgramHasSucceeded() {
+        job("true");
+        assertEnds(job("false"), 0, "warning", " true[", "another program", "-r /backup -r /db");
+        assertThat(job("--quiet false")).isEqualTo(SILENT);
+        assertThat(job("/other/path/true --argument")).isEqualTo(SILENT);
+        assertEnds(flom("-r /second -r /nightly --run-id=first false"), 1, "in memory");
+    }
+
+    @Test
+    void busyStatus0WarnsBehindAPlainHolderEvenIfQuiet() {
+        flom("-r /nightly --take");
+        assertEnds(job("-o 0 --quiet --busy-status=0 true"), 0, "warning", "no attempt is under way");
+        assertThat(job("-o 0 --quiet true")).isEqualTo(new CommandRun(98, "", ""));
+    }
+
+    @Test
+    void busyStatus0IsSilentBehindAnAttempt() throws IOException {
+        Path running = folder.resolve("running");
+        Path script = Files.writeString(folder.resolve("script"), "touch $1; while [ -e $1 ]; do sleep 0.05; done");
+        CompletableFuture<CommandRun> holder = CompletableFuture.supplyAsync(() -> job("sh " + script + " " + running));
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(running));
+        assertThat(job("-o 0 --quiet --busy-status=0 sh")).isEqualTo(SILENT);
+        Files.delete(running);
+        assertThat(holder.join().exitStatus()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--retry-after=1h -o 0 --busy-status=0", "--retry-after=1h -o 5m", "--retry-after=31d"})
+    void callerThatCannotWaitForTheNextAttemptReportsTheFailure(String options) {
+        job("false");
+        assertEnds(job("--retries=1 " + options + " true"), 93, "failed with status 1", "next attempt may begin in");
+    }
+
+    @Test
+    void terminalShowsWhichPeriodARunUsesUp() {
+        assertThat(flom("-r /a --once-per=day@20:00 --progress=yes true").err())
+                .containsPattern("the run for (\\S+); its success uses up the period from \\1 20:00 to \\S+ 20:00");
+        assertThat(job("--progress=yes true").err()).doesNotContain("uses up");
     }
 
     @Test
@@ -145,6 +186,9 @@ class ScheduledRunTest {
             -r/a --once-per=day --retries=101        | expected 0 to 100
             -r/a --once-per=day --overdue-after=0    | expected 1ms to 1000d
             -r/a --run-id=$(JOB_NAME)                | is not a run ID
+            -r/a --trust-exit-status                 | --trust-exit-status requires --once-per
+            -r/a --once-per=day --retry-after=1m     | requires --retries
+            -r/a --run-id=a --retries=1 --retry-after=32d | expected 0 to 31d
             -r/a --run-id=                           | is not a run ID
             -r/a --once-per=day --keep=1h            | replaces --keep
             -r/a --once-per=day -lPR                 | needs an exclusive lock

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.access.AccessRules;
+import io.flomd.resource.JobMessage;
 import io.flomd.server.TestServer;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;
@@ -21,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,8 +40,13 @@ class JobCallTest {
     private final List<FlomClient> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger runs = new AtomicInteger();
+    private final AtomicLong serverMillis = new AtomicLong(MIDNIGHT);
     private TestServer server = new TestServer(
-            TestServer.settings("127.0.0.1"), () -> MIDNIGHT * 1_000, LIMITS, ZoneOffset.UTC, (command, effects) -> {});
+            TestServer.settings("127.0.0.1"),
+            () -> serverMillis.get() * 1_000,
+            LIMITS,
+            ZoneOffset.UTC,
+            (command, effects) -> {});
 
     @AfterEach
     void stop() {
@@ -101,6 +108,72 @@ class JobCallTest {
             assertThat(waiter).succeedsWithin(LIMIT).isEqualTo(true);
         }
         assertThat(runs).hasValue(retries);
+    }
+
+    /** Returns a caller that has queued behind an attempt, and waits for the time after its failure. */
+    private Future<Boolean> waiterForRetry(Duration after) throws InterruptedException {
+        JobCall first = new JobCall(client(0), JOB, DAILY, outage -> {});
+        HeldLock lock = first.acquire();
+        Future<Boolean> waiter = waiter(DAILY.withRetries(1, after));
+        first.end(3);
+        lock.release();
+        await().atMost(LIMIT).until(() -> told(JobMessage.Step.WAIT) > 1);
+        return waiter;
+    }
+
+    private long told(JobMessage.Step step) {
+        return List.copyOf(server.applied).stream()
+                .filter(command -> command instanceof LeaseCommand.TellJob told
+                        && told.message().step() == step)
+                .count();
+    }
+
+    @Test
+    void waiterLeavesTheLockFreeUntilTheTimeBetweenAttemptsHasPassed() throws Exception {
+        Future<Boolean> waiter = waiterForRetry(Duration.ofMillis(200));
+        client(0).acquire(JOB.waitingAtMost(LIMIT)).release();
+        assertThat(waiter).isNotDone();
+        serverMillis.addAndGet(200);
+        assertThat(waiter).succeedsWithin(LIMIT).isEqualTo(true);
+    }
+
+    @Test
+    void repeatWithoutThatTimeRunsAtOnceAndEndsTheWait() throws Exception {
+        Future<Boolean> waiter = waiterForRetry(Duration.ofMillis(200));
+        assertThat(run(client(0), DAILY.withRetries(1))).isTrue();
+        assertThat(waiter).succeedsWithin(LIMIT).isEqualTo(false);
+    }
+
+    @Test
+    void closingTheClientEndsTheWaitBetweenAttempts() throws Exception {
+        Future<Boolean> waiter = waiterForRetry(Duration.ofHours(1));
+        clients.forEach(FlomClient::close);
+        assertThat(waiter).failsWithin(LIMIT).withThrowableThat().withMessageContaining("closed");
+    }
+
+    @Test
+    void holderThatIsAboutToBeginItsAttemptIsNotTakenForAPlainOne() throws Exception {
+        FlomClient holder = client(0);
+        holder.acquire(JOB);
+        JobCall skipped = new JobCall(client(0), JOB, DAILY, outage -> {});
+        assertThat(skipped.isRunElsewhere(Duration.ZERO)).isFalse();
+        Future<Boolean> isRun = threads.submit(() -> skipped.isRunElsewhere(LIMIT));
+        await().atMost(LIMIT).until(() -> told(JobMessage.Step.CHECK) > 1);
+        assertThat(new JobCall(holder, JOB, DAILY, outage -> {}).begin()).isTrue();
+        assertThat(isRun).succeedsWithin(LIMIT).isEqualTo(true);
+    }
+
+    @Test
+    void sendsNoDetailsToTheLogOfTableLevel6AndWarnsThatRetriesAreNotDelayed() throws Exception {
+        server.close();
+        server = new TestServer(6, LIMITS, AccessRules.of(List.of()), (command, effects) -> {});
+        JobCall call = new JobCall(
+                client(System.currentTimeMillis() - MIDNIGHT), JOB, DAILY.withRetries(1, LIMIT), outage -> {});
+        assertThat(call.acquire()).isNotNull();
+        assertThat(call.warnings()).anyMatch(warning -> warning.contains("table level 7"));
+        assertThat(server.applied)
+                .noneMatch(command -> command instanceof LeaseCommand.TellJob told
+                        && !told.message().isPlain());
     }
 
     @Test

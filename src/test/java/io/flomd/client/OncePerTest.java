@@ -27,6 +27,8 @@ class OncePerTest {
             day            | 2026-10-25T02:30+01:00    | 2026-10-25        | 2026-10-26T00:00+01:00
             day@23:00      | 2026-12-30T00:20+01:00    | 2026-12-29        | 2026-12-30T23:00+01:00
             day@02:30      | 2026-10-25T02:10+01:00    | 2026-10-24        | 2026-10-25T02:30+01:00
+            day@02:30      | 2027-03-27T12:00+01:00    | 2027-03-27        | 2027-03-28T03:30+02:00
+            day            | 2027-03-27T12:00+01:00    | 2027-03-27        | 2027-03-28T00:00+01:00
             hour           | 2026-10-25T02:30+02:00    | 2026-10-25T00:00Z | 2026-10-25T01:00Z
             hour           | 2026-10-25T02:30+01:00    | 2026-10-25T01:00Z | 2026-10-25T02:00Z
             hour@:55       | 2026-12-29T04:02Z         | 2026-12-29T03:00Z | 2026-12-29T04:55Z
@@ -44,13 +46,43 @@ class OncePerTest {
         assertThat(message.run()).hasToString(run);
         assertThat(millis(time) + once.waitMillis(millis(time))).isEqualTo(millis(end));
         assertThat(JobMessage.decode(message.encode())).isEqualTo(message);
+        JobMessage next = message.with(once.details("backup", millis(end)));
+        assertThat(next.details().periodStartMillis()).isEqualTo(millis(end));
+        assertThat(JobMessage.decode(next.encode())).isEqualTo(next);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            daily             | day
+            @daily            | day
+            @midnight         | day
+            Day               | day
+            DAILY@20:00       | day@20:00
+            hourly            | hour
+            @hourly           | hour
+            weekly            | week
+            @weekly           | week@sun,00:00
+            week@Sunday       | week@sun,00:00
+            week@Tues,9:30    | week@tue,09:30
+            @monthly          | month
+            15min             | 15m
+            15 minutes        | 15m
+            6H                | 6h
+            1day              | day
+            """)
+    void acceptsCommonSpellings(String typed, String meant) {
+        assertThat(OncePer.period(typed)).hasToString("once per " + meant);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "",
-                "daily",
+                "yearly",
+                "@reboot",
+                "1M",
+                "1month",
+                "week@s",
                 "0m",
                 "7m",
                 "45m",

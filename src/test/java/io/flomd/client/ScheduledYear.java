@@ -1,7 +1,13 @@
 package io.flomd.client;
 
+import static io.flomd.client.YearPlan.HOUR;
+import static io.flomd.client.YearPlan.MINUTE;
+import static io.flomd.client.YearPlan.START;
+import static io.flomd.client.YearPlan.WRONG_HOST;
+import static io.flomd.client.YearPlan.YEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.cli.process.Interruption;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobMessage.Step;
 import io.flomd.resource.JobVerdict;
@@ -9,6 +15,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
@@ -19,93 +26,85 @@ import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates a year of one scheduled job. The calendar and the lock table are the real ones, and a caller takes the
- * steps of {@link JobCall}. Five hosts in two zones have skewed clocks, and a sixth is a year ahead. Jobs fail, hosts
- * die, and the server restarts from its snapshot. The results are filed under the period that the scheduler meant.
+ * Simulates a year of calls under one name. The calendar, the lock table and the rule for interruptions are the real
+ * ones, and a caller takes the steps of {@link JobCall}. Jobs fail or are interrupted, hosts die, and the server
+ * restarts from its snapshot. Only work that was finished counts, whatever the server has recorded.
  */
 final class ScheduledYear {
     private static final ResourceName JOB = ResourceName.of("/job");
     private static final AcquireRequest LOCK = new AcquireRequest(JOB, LockMode.EX, 0, true, true, 0);
-    private static final LocalDate FIRST_DAY = LocalDate.of(2027, 1, 1);
-    private static final long START =
-            FIRST_DAY.atStartOfDay(ZoneOffset.UTC).toInstant().toEpochMilli();
     private static final long STEP = 30_000;
-    private static final long MINUTE = 60_000;
-    private static final long HOUR = 60 * MINUTE;
-    private static final long YEAR = 365 * 24 * HOUR;
     private static final long LEASE = 2 * MINUTE;
-    private static final int WRONG_HOST = 5;
 
-    /** What has happened in one period. */
-    static final class Result {
-        long firstCall = Long.MAX_VALUE;
-        int starts;
-        int successes;
-        int reports;
+    /** The current rules, and those of 1.2.0 in one part at a time. */
+    enum Rules {
+        CURRENT,
+        /** Status 0 is a success even after a signal. */
+        OLD_COMMAND,
+        /** The table is at table level 6. */
+        OLD_TABLE
     }
 
-    final Map<String, Result> results = new TreeMap<>();
     final NavigableSet<Long> alerts = new TreeSet<>();
+
+    /** How many callers have exited silently with status 0, although their work was not finished. */
     int falseSuccesses;
+
+    int falseWarnings;
     int restarts;
     int deaths;
+    int interruptions;
 
+    private final YearPlan plan;
+    private final Rules rules;
     private final Random random;
-    private final Queue<Caller> planned = new PriorityQueue<>(Comparator.comparingLong(caller -> caller.begin));
+    private final Queue<YearPlan.Call> planned = new PriorityQueue<>(Comparator.comparingLong(YearPlan.Call::begin));
     private final List<Caller> active = new ArrayList<>();
-    private LockTable table = new LockTable(LockLimits.INITIAL.with(TableLimit.LEASES, 100), TableZone.UTC, 1);
+    private LockTable table;
     private long now;
     private long uptime;
     private long downSince;
     private long downUntil;
 
-    /** @param at the local time of a daily call, or null for a call every hour */
-    ScheduledYear(Random random, String period, int retries, @Nullable LocalTime at, int delayMinutes) {
+    ScheduledYear(Random random, YearPlan plan, Rules rules) {
         this.random = random;
-        for (int host = 0; host <= WRONG_HOST; host++) {
-            ZoneId zone = ZoneId.of(host % 2 == 0 ? "Europe/Berlin" : "America/New_York");
-            OncePer once = OncePer.period(period).withRetries(retries).inZone(zone);
-            long skew = random.nextLong(-2 * MINUTE, 2 * MINUTE);
-            for (int i = 0; i < (at == null ? 365 * 24 : 365); i++) {
-                ZonedDateTime meant = at == null
-                        ? Instant.ofEpochMilli(START + i * HOUR).atZone(zone)
-                        : FIRST_DAY.plusDays(i).atTime(at).atZone(zone);
-                long clock = meant.toInstant().toEpochMilli() + random.nextLong(-2_000, 1 + delayMinutes * MINUTE);
-                Result result = results.computeIfAbsent(
-                        period.equals("hour")
-                                ? meant.toInstant().toString()
-                                : meant.toLocalDate().toString(),
-                        key -> new Result());
-                result.firstCall = Math.min(result.firstCall, clock - skew);
-                planned.add(new Caller(host, once, clock - skew, host == WRONG_HOST ? clock + YEAR : clock, result));
-            }
-        }
+        this.plan = plan;
+        this.rules = rules;
+        table = new LockTable(
+                rules == Rules.OLD_TABLE ? LockTable.LEVEL_6 : LockTable.NEWEST_LEVEL,
+                LockLimits.INITIAL.with(TableLimit.LEASES, 100),
+                TableZone.UTC,
+                1);
+        planned.addAll(plan.calls);
+    }
+
+    /** Counts the unfinished attempts for which no alert was active in the quarter of an hour of their review. */
+    long hiddenFailures() {
+        return plan.works.values().stream()
+                .filter(work -> work.review != 0 && work.starts > 0 && work.finishes == 0)
+                .filter(work ->
+                        alerts.subSet(work.review, work.review + 15 * MINUTE).isEmpty())
+                .count();
     }
 
     ScheduledYear run() {
         for (now = START - HOUR; now < START + YEAR + 48 * HOUR; now += STEP) {
-            while (!planned.isEmpty() && planned.peek().begin <= now) {
-                active.add(planned.remove());
+            while (!planned.isEmpty() && planned.peek().begin() <= now) {
+                YearPlan.Call call = planned.remove();
+                if (!call.isRepeat() || call.work().finishes == 0) {
+                    active.add(new Caller(call));
+                }
             }
             // A job that the server has never heard of cannot be overdue, so the first hours have no outage.
             if (now >= downUntil && now > START + 4 * HOUR && !active.isEmpty() && random.nextInt(150) == 0) {
@@ -132,27 +131,33 @@ final class ScheduledYear {
 
     private void scrape() {
         JobHistory job = table.jobs().find(JOB, now);
-        if (job != null && (job.hasFailed() || job.isOverdue(now))) {
+        if (job != null && (job.hasFailed(now) || job.isOverdue(now))) {
             alerts.add(now);
         }
     }
 
     private final class Caller {
-        final long begin;
+        private final long begin;
         private final int host;
         private final long deadline;
         private final JobMessage first;
-        private final Result result;
+        private final YearPlan.Work work;
         private final LeaseKey key = new LeaseKey(random.nextLong(), random.nextLong());
         private boolean isQueued;
+        private boolean isWarned;
         private long workEnd;
 
-        Caller(int host, OncePer once, long begin, long clock, Result result) {
-            this.host = host;
-            this.begin = begin;
-            this.deadline = begin + once.waitMillis(clock);
-            this.first = once.firstMessage(JOB, 1, clock);
-            this.result = result;
+        Caller(YearPlan.Call call) {
+            host = call.host();
+            begin = call.begin();
+            work = call.work();
+            deadline = begin + call.once().waitMillis(call.clock());
+            first = call.once()
+                    .firstMessage(JOB, 1, call.clock())
+                    .with(
+                            rules == Rules.OLD_TABLE
+                                    ? JobMessage.Details.NONE
+                                    : call.once().details(work.program, call.clock()));
         }
 
         /** Returns whether the call has ended. */
@@ -163,13 +168,13 @@ final class ScheduledYear {
                 return true;
             } else if (now < downUntil) {
                 boolean givesUp = now - Math.max(begin, downSince) > (workEnd == 0 ? 6 * MINUTE : LEASE * 4 / 5);
-                result.reports += givesUp && host != WRONG_HOST ? 1 : 0;
+                work.reports += givesUp && host != WRONG_HOST ? 1 : 0;
                 return givesUp;
             }
             table.apply(new LeaseCommand.Open(
                     key, now * 1_000, new SessionInfo("tcp", "192.0.2." + host + ":1", null, 0), LEASE * 1_000));
             if (workEnd != 0) {
-                return now >= workEnd && finish(random.nextInt(20) == 0 ? 3 : 0);
+                return now >= workEnd && endWork();
             }
             JobVerdict verdict = isQueued ? JobVerdict.DUE : enqueue();
             if (isOpen(verdict) && holds()) {
@@ -177,7 +182,7 @@ final class ScheduledYear {
             }
             if (verdict == JobVerdict.STARTED) {
                 assertThat(active).noneMatch(other -> other.workEnd > now);
-                result.starts++;
+                work.starts++;
                 workEnd = now + random.nextLong(1, 8 * MINUTE);
                 return false;
             }
@@ -203,16 +208,29 @@ final class ScheduledYear {
             return table.lease(key, 1).status() == LeaseStatus.HELD;
         }
 
-        private boolean finish(int status) {
-            result.successes += status == 0 ? 1 : 0;
+        private boolean endWork() {
+            int fate = random.nextInt(20);
+            if (fate == 0) {
+                return report(3);
+            } else if (fate == 1) {
+                // The job receives TERM, leaves its work unfinished, and exits with 0.
+                interruptions++;
+                return report(
+                        rules == Rules.OLD_COMMAND ? 0 : Interruption.by("TERM").statusOfJob(0));
+            }
+            work.finishes++;
+            return report(Interruption.NONE.statusOfJob(0));
+        }
+
+        private boolean report(int status) {
             assertThat(tell(Step.END, status)).isEqualTo(JobVerdict.RECORDED);
             return exit(status == 0);
         }
 
         private boolean exit(boolean withZero) {
             table.apply(new LeaseCommand.End(key, now * 1_000));
-            falseSuccesses += withZero && result.successes == 0 ? 1 : 0;
-            result.reports += withZero || host == WRONG_HOST ? 0 : 1;
+            falseSuccesses += withZero && !isWarned && work.finishes == 0 ? 1 : 0;
+            work.reports += (withZero && !isWarned) || host == WRONG_HOST ? 0 : 1;
             return true;
         }
 
@@ -222,7 +240,10 @@ final class ScheduledYear {
             do {
                 table.apply(new LeaseCommand.TellJob(key, now * 1_000, now, message));
             } while (random.nextInt(10) == 0);
-            return table.jobs().answer(key, message, now).verdict();
+            JobAnswer answer = table.jobs().answer(key, message, now);
+            isWarned = answer.warning() != null;
+            falseWarnings += isWarned && work.finishes > 0 ? 1 : 0;
+            return answer.verdict();
         }
     }
 }

@@ -1,49 +1,113 @@
 package io.flomd.client;
 
+import static io.flomd.client.YearPlan.evenings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
+import io.flomd.client.ScheduledYear.Rules;
 import io.flomd.resource.JobPeriod;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 class ScheduledYearTest {
+    private static final String DAY = "day";
+    private static final String EVENING = "day@20:00";
+
     @ParameterizedTest
     @CsvSource({"day, 0, 02:30, 0", "day, 0, 00:00, 0", "day@23:00, 0, 23:30, 60", "day, 1, , 5", "hour, 0, , 5"})
     void everyPeriodHasOneSuccessOrAFailureThatWasReportedAndAlerted(
             String period, int retries, LocalTime at, int delayMinutes) {
         long length = Duration.ofMinutes(JobPeriod.parse(period).minutes()).toMillis();
         Seeds.checkEach(1, random -> {
-            ScheduledYear year = new ScheduledYear(random, period, retries, at, delayMinutes).run();
-            assertThat(year.falseSuccesses).isZero();
-            assertThat(year.results).allSatisfy((name, result) -> {
-                assertThat(result.starts).as(name).isLessThanOrEqualTo(1 + retries);
-                assertThat(result.successes).as(name).isLessThanOrEqualTo(1);
-                if (result.successes == 0) {
-                    assertThat(result.reports).as(name).isPositive();
-                    assertThat(year.alerts.ceiling(result.firstCall)).as(name).isLessThan(result.firstCall + length);
+            YearPlan plan = YearPlan.inTwoZones(random, period, retries, at, delayMinutes);
+            ScheduledYear year = new ScheduledYear(random, plan, Rules.CURRENT).run();
+            assertNobodyWasMisled(plan, year);
+            assertThat(plan.works).allSatisfy((name, work) -> {
+                assertThat(work.starts).as(name).isLessThanOrEqualTo(1 + retries);
+                if (work.finishes == 0) {
+                    assertThat(year.alerts.ceiling(work.firstCall)).as(name).isLessThan(work.firstCall + length);
                 }
             });
-            int successes = year.results.values().stream()
-                    .mapToInt(result -> result.successes)
-                    .sum();
-            assertThat(successes).isGreaterThan(year.results.size() * 3 / 4);
-            assertThat(Math.min(year.restarts, year.deaths)).isPositive();
+            int successes =
+                    plan.works.values().stream().mapToInt(work -> work.finishes).sum();
+            assertThat(successes).isGreaterThan(plan.works.size() * 3 / 4);
             System.out.printf(
                     "%s at %s: %d of %d periods succeeded, with %d restarts and %d deaths%n",
-                    period, at, successes, year.results.size(), year.restarts, year.deaths);
+                    period, at, successes, plan.works.size(), year.restarts, year.deaths);
         });
     }
 
     @Test
     void noticesCallsThatCrossMidnightAndUseUpTheNextDay() {
-        ScheduledYear year = new ScheduledYear(new Random(1), "day", 0, LocalTime.of(23, 30), 60).run();
-        assertThat(year.falseSuccesses).isPositive();
+        Random random = new Random(1);
+        YearPlan plan = YearPlan.inTwoZones(random, "day", 0, LocalTime.of(23, 30), 60);
+        assertThat(new ScheduledYear(random, plan, Rules.CURRENT).run().falseSuccesses)
+                .isPositive();
+    }
+
+    /** Each case has the calls that today's manual advises, those that 1.2.0 advised, and the rules that it needs. */
+    static Stream<Arguments> ordinaryDays() {
+        return Stream.of(
+                argumentSet("interrupted jobs", evenings(DAY), evenings(DAY), Rules.OLD_COMMAND),
+                argumentSet(
+                        "late boots",
+                        evenings(EVENING).withLateBoots(EVENING),
+                        evenings(DAY).withLateBoots(DAY),
+                        Rules.OLD_TABLE),
+                argumentSet(
+                        "repeats within the period",
+                        repeatedWithRetries(EVENING),
+                        repeatedWithRetries(DAY),
+                        Rules.OLD_TABLE),
+                argumentSet(
+                        "repeats after the period",
+                        evenings(DAY).withRepeats(day -> OncePer.period(DAY).withRunId("repeat-" + day)),
+                        repeatedWithRetries(DAY),
+                        Rules.OLD_TABLE),
+                argumentSet(
+                        "two programs",
+                        evenings(DAY).withSecondProgram(),
+                        evenings(DAY).withSecondProgram(),
+                        Rules.OLD_TABLE),
+                argumentSet(
+                        "two schedules",
+                        evenings(DAY).withSecondSchedule(),
+                        evenings(DAY).withSecondSchedule(),
+                        Rules.OLD_TABLE));
+    }
+
+    private static YearPlan repeatedWithRetries(String period) {
+        return evenings(period).withRepeats(day -> OncePer.period(period).withRetries(1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ordinaryDays")
+    void ordinaryDaysMisleadNobodyExceptUnderTheOldRules(YearPlan plan, YearPlan oldPlan, Rules oldRules) {
+        assertNobodyWasMisled(plan, new ScheduledYear(new Random(1), plan, Rules.CURRENT).run());
+        ScheduledYear old = new ScheduledYear(new Random(1), oldPlan, oldRules).run();
+        assertThat(old.falseSuccesses + old.hiddenFailures()).isPositive();
+        System.out.printf(
+                "%s: %d false successes and %d hidden failures%n", oldRules, old.falseSuccesses, old.hiddenFailures());
+    }
+
+    private static void assertNobodyWasMisled(YearPlan plan, ScheduledYear year) {
+        assertThat(year.falseSuccesses).as("false successes").isZero();
+        assertThat(year.falseWarnings).as("false warnings").isZero();
+        assertThat(year.hiddenFailures()).as("hidden failures").isZero();
+        assertThat(plan.works).allSatisfy((name, work) -> {
+            assertThat(work.finishes).as(name).isLessThanOrEqualTo(1);
+            assertThat(work.finishes + work.reports).as(name).isPositive();
+        });
+        assertThat(new int[] {year.restarts, year.deaths, year.interruptions}).doesNotContain(0);
     }
 }

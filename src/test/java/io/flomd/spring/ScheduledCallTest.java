@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.client.FlomClient;
 import io.flomd.client.JobFailedException;
 import io.flomd.client.LockLostException;
+import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.TestServer;
 import io.flomd.table.model.JobHistory;
@@ -22,16 +24,20 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.support.TransactionTemplate;
 
+@ExtendWith(OutputCaptureExtension.class)
 class ScheduledCallTest {
     /** A zone in which it is about noon, so that no test crosses midnight. */
     private final ZoneOffset zone =
@@ -70,7 +76,7 @@ class ScheduledCallTest {
     }
 
     @Test
-    void otherCallsSkipWhileTheMethodRunsAndAfterItsSuccess() {
+    void otherCallsSkipWhileTheMethodRunsAndAfterItsSuccess(CapturedOutput log) {
         runner.run(context -> {
             Reports reports = context.getBean(Reports.class);
             reports.write(() -> {
@@ -82,8 +88,34 @@ class ScheduledCallTest {
             assertThat(reports.write(runs::incrementAndGet)).isNull();
         });
         assertThat(runs).hasValue(1);
+        assertThat(log.getAll()).doesNotContain("no attempt is under way");
         assertThat(job().runs().get(0).id()).hasToString(LocalDate.now(zone).toString());
         assertThat(job().calls().overdueMillis()).isEqualTo(Duration.ofHours(84).toMillis());
+    }
+
+    @Test
+    void skipBehindAPlainHolderIsLogged(CapturedOutput log) {
+        runner.run(context -> {
+            context.getBean(FlomClient.class).acquire(LockRequest.ofText("/report"));
+            assertThat(context.getBean(Reports.class).write(runs::incrementAndGet))
+                    .isNull();
+        });
+        assertThat(log.getAll()).contains("no attempt is under way", "/report", "waitFor");
+    }
+
+    @Test
+    void methodThatFinishesDuringAShutdownSucceeds() {
+        runner.run(context -> {
+            RunningJobs jobs = context.getBean(RunningJobs.class);
+            Thread shutdown = new Thread(context::close);
+            context.getBean(Reports.class).write(() -> {
+                shutdown.start();
+                await().atMost(Instance.LIMIT).until(() -> !jobs.isRunning());
+                return runs.incrementAndGet();
+            });
+            shutdown.join();
+        });
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.SUCCEEDED);
     }
 
     @Test

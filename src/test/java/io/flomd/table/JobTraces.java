@@ -50,11 +50,12 @@ final class JobTraces {
     private final class Caller {
         final LeaseKey key = new LeaseKey((long) commands.size() << 5, 1);
         final ResourceName job = ResourceName.of(oneIn(5) ? anyOf(RARE_JOBS) : FREQUENT_JOB);
-        final @Nullable JobPeriod period = oneIn(12) ? null : new JobPeriod(oneIn(8) ? 1_440 : 60, 0);
+        final @Nullable JobPeriod period = oneIn(12) ? null : somePeriod();
         final RunId run = period == null ? RunId.named("r" + random.nextInt(2)) : someRun(period);
         final int retries = random.nextInt(3);
         final long overdueMillis = random.nextInt(3) * 60L * MINUTE_MILLIS;
         final long keepMicros = oneIn(8) ? 3 * SECOND_MICROS : 0;
+        final JobMessage.Details details = someDetails();
         int stage;
         boolean isDone;
 
@@ -109,8 +110,9 @@ final class JobTraces {
         }
 
         void tell(Step step) {
-            long skewMillis =
-                    oneIn(12) ? (Jobs.MAX_CLOCK_DIFFERENCE.toMillis() + random.nextInt(2)) * (oneIn(2) ? 1 : -1) : 0;
+            long skewMillis = oneIn(12)
+                    ? (JobRules.MAX_CLOCK_DIFFERENCE.toMillis() + random.nextInt(2)) * (oneIn(2) ? 1 : -1)
+                    : 0;
             int status = step == Step.END ? random.nextInt(3) : 0;
             add(new LeaseCommand.TellJob(
                     key,
@@ -125,7 +127,8 @@ final class JobTraces {
                             wallMillis + skewMillis,
                             retries,
                             overdueMillis,
-                            status)));
+                            status,
+                            details)));
         }
     }
 
@@ -174,6 +177,22 @@ final class JobTraces {
             }
             caller.tell(Step.CHECK);
         }
+    }
+
+    /** From table level 7 on, daily calls come only at first, so that the hourly ones would push them out. */
+    private JobPeriod somePeriod() {
+        return table.level() < LockTable.LEVEL_7
+                ? new JobPeriod(oneIn(8) ? 1_440 : 60, 0)
+                : new JobPeriod(
+                        commands.size() < COMMANDS / 8 && oneIn(3) ? anyOf(List.of(360, 720, 1_440)) : 60,
+                        oneIn(8) ? 5 : 0);
+    }
+
+    private JobMessage.Details someDetails() {
+        return table.level() < LockTable.LEVEL_7 || oneIn(4)
+                ? JobMessage.Details.NONE
+                : new JobMessage.Details(
+                        random.nextInt(3), wallMillis, oneIn(3) ? 20 * MINUTE_MILLIS + random.nextInt(2) : 0);
     }
 
     private RunId someRun(JobPeriod period) {

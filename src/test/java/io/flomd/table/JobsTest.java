@@ -3,6 +3,7 @@ package io.flomd.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobMessage.Details;
 import io.flomd.resource.JobMessage.Step;
 import io.flomd.resource.JobPeriod;
 import io.flomd.resource.JobVerdict;
@@ -10,6 +11,7 @@ import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
 import io.flomd.table.model.JobRun.Outcome;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the rules of scheduled jobs. Each command passes through the codec, and the table through a snapshot. */
 class JobsTest {
     private static final ResourceName JOB = ResourceName.of("/nightly");
+    private static final long MINUTE = 60_000;
     private static final long DAY = 86_400_000;
     private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
 
@@ -52,6 +55,8 @@ class JobsTest {
         final LeaseKey key = new LeaseKey(++callers << 8, 1);
         ResourceName name = JOB;
         RunId run = new RunId(1440, now / DAY * 1440, "");
+        JobPeriod period = JobPeriod.parse("day");
+        Details details = Details.NONE;
         long skew;
         int retries;
 
@@ -64,7 +69,24 @@ class JobsTest {
         }
 
         JobMessage message(Step step, int status) {
-            return new JobMessage(step, name, JobPeriod.parse("day"), run, 1, now + skew, retries, 2 * DAY, status);
+            return new JobMessage(step, name, period, run, 1, now + skew, retries, 2 * DAY, status, details);
+        }
+
+        Caller oncePer(String text, long program) {
+            period = JobPeriod.parse(text);
+            run = new RunId(period.minutes(), period.boundaryOf(now / MINUTE), "");
+            details = new Details(program, (run.boundary() + period.shift()) * MINUTE, 0);
+            return this;
+        }
+
+        Caller retryingAfter(long millis) {
+            retries = 1;
+            details = new Details(0, 0, millis);
+            return this;
+        }
+
+        JobAnswer answer() {
+            return table.jobs().answer(key, message(Step.CHECK, 0), now);
         }
 
         JobVerdict tell(Step step) {
@@ -121,14 +143,14 @@ class JobsTest {
     void failuresToStartUseNeitherAttemptsNorHistory() {
         new Caller("a").run(Step.CANCEL, 0);
         new Caller("a").run(Step.CANCEL, 0);
-        assertThat(job().hasFailed()).isTrue();
+        assertThat(job().hasFailed(now)).isTrue();
         new Caller("b").run(Step.END, 3);
         Caller retry = new Caller("c");
         assertThat(retry.tell(Step.CHECK)).isEqualTo(JobVerdict.FAILED);
         retry.retries = 1;
         retry.begin(LockMode.EX);
         assertThat(job().runs()).extracting(JobRun::attempt).containsExactly(2, 1, 1);
-        assertThat(job().hasFailed()).isFalse();
+        assertThat(job().hasFailed(now)).isFalse();
     }
 
     @Test
@@ -214,6 +236,124 @@ class JobsTest {
         assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.AT_LIMIT);
         apply(new LockCommand.ForgetJob(JOB, 0));
         assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.DUE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, day, 1,",
+        "0, day, 2,",
+        "1, day, 0,",
+        "1, day, 2, another program",
+        "1, day@02:00, 1,",
+        "1, day@03:10, 1,",
+        "1, day@03:11, 1, had the period day and"
+    })
+    void warnsOfASuccessOfAnotherProgramOrFromBeforeAChangedPeriod(
+            long first, String period, long second, String warning) {
+        new Caller("a").oncePer("day", first).run(Step.END, 0);
+        now += 60 * MINUTE;
+        JobAnswer answer = new Caller("b").oncePer(period, second).answer();
+        assertThat(answer.verdict()).isEqualTo(JobVerdict.SUCCEEDED);
+        if (warning == null) {
+            assertThat(answer.warning()).isNull();
+        } else {
+            assertThat(answer.warning()).contains(warning);
+        }
+    }
+
+    @Test
+    void successInAnEarlierTimeZoneCausesNoWarning() {
+        new Caller("east").oncePer("day", 1).run(Step.END, 0);
+        Caller west = new Caller("west");
+        now += 360 * MINUTE;
+        west.details = new Details(1, now, 0);
+        assertThat(west.answer())
+                .extracting(JobAnswer::verdict, JobAnswer::warning)
+                .containsExactly(JobVerdict.SUCCEEDED, null);
+    }
+
+    @Test
+    void successFromTableLevel6MatchesEveryProgramAndPeriod() {
+        table = new LockTable(LockTable.LEVEL_6, LIMITS, TableZone.UTC, 1);
+        new Caller("a").run(Step.END, 0);
+        apply(new LockCommand.RaiseLevel(LockTable.LEVEL_7, 0));
+        now += 120 * MINUTE;
+        assertThat(new Caller("b").oncePer("day@04:00", 2).answer())
+                .extracting(JobAnswer::verdict, JobAnswer::warning)
+                .containsExactly(JobVerdict.SUCCEEDED, null);
+    }
+
+    @Test
+    void failureOutlastsSuccessesOfAnotherLengthForTwoOfItsPeriods() {
+        new Caller("a").run(Step.END, 3);
+        JobRun failure = job().lastEnded();
+        runEvery(60, 48);
+        assertThat(job().runs()).hasSize(JobHistory.MAX_RUNS).contains(failure);
+        assertThat(job().hasFailed(now - 1)).isTrue();
+        assertThat(job().hasFailed(now)).isFalse();
+        runEvery(60, 1);
+        assertThat(job().runs()).doesNotContain(failure);
+    }
+
+    @Test
+    void failureWithoutALaterRunNeverEnds() {
+        new Caller("a").run(Step.END, 3);
+        assertThat(job().hasFailed(now + 30 * DAY)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repeatClearsAFailureAndIsRememberedAmongFrequentRuns(boolean isNamed) {
+        new Caller("a").run(Step.END, 3);
+        runEvery(5, 30);
+        Caller repeat = new Caller("a").retryingAfter(0);
+        repeat.run = isNamed ? RunId.named("by-hand") : repeat.run;
+        repeat.run(Step.END, 0);
+        assertThat(job().hasFailed(now)).isFalse();
+        runEvery(5, 30);
+        assertThat(job().hasFailed(now)).isFalse();
+        assertThat(job().success(repeat.run)).isNotNull();
+    }
+
+    @Test
+    void historyKeepsItsLimitIfEveryRunHasAnotherLength() {
+        for (int minutes = 1; minutes <= 1_440; minutes++) {
+            if ((minutes < 60 ? 60 : 1_440) % minutes == 0) {
+                new Caller("a").oncePer(minutes + "m", 0).run(Step.END, 1);
+            }
+        }
+        assertThat(job().runs()).hasSize(JobHistory.MAX_RUNS);
+        assertThat(job().dropped()).isNotEmpty();
+    }
+
+    private void runEvery(int minutes, int times) {
+        for (int i = 0; i < times; i++, now += minutes * MINUTE) {
+            new Caller("a").oncePer(minutes + "m", 0).run(Step.END, 0);
+        }
+    }
+
+    @Test
+    void beginsNoRetryBeforeItsTimeAndGivesEachHostOnePlaceToWaitForIt() {
+        new Caller("a").run(Step.END, 3);
+        now += MINUTE - 1;
+        Caller retry = new Caller("b").retryingAfter(MINUTE);
+        assertThat(retry.begin(LockMode.EX)).isEqualTo(JobVerdict.FAILED);
+        assertThat(retry.answer().retryInMillis()).isOne();
+        assertThat(retry.tell(Step.WAIT)).isEqualTo(JobVerdict.FAILED);
+        assertThat(new Caller("b").retryingAfter(MINUTE).tell(Step.WAIT)).isEqualTo(JobVerdict.HOST_WAITS);
+        now++;
+        retry.run(Step.END, 3);
+        assertThat(new Caller("c").retryingAfter(MINUTE).answer())
+                .extracting(JobAnswer::verdict, JobAnswer::retryInMillis)
+                .containsExactly(JobVerdict.FAILED, 0L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, DUE", "1, 600000, FAILED", "1, 600001, DUE"})
+    void clockThatIsSetBackDelaysARetryByAtMostTenMinutes(long after, long back, JobVerdict verdict) {
+        new Caller("a").run(Step.END, 3);
+        now -= back;
+        assertThat(new Caller("b").retryingAfter(after).tell(Step.CHECK)).isEqualTo(verdict);
     }
 
     @Test

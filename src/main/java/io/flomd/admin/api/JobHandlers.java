@@ -61,7 +61,7 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
         Optional<Boolean> failing = request.find(FAILING);
         List<JobHistory> jobs = engine.query(table -> table.jobs().list(now)).stream()
                 .filter(job -> from.isEmpty() || job.name().compareTo(from.get()) >= 0)
-                .filter(job -> failing.isEmpty() || failing.get() == (job.hasFailed() || job.isOverdue(now)))
+                .filter(job -> failing.isEmpty() || failing.get() == (job.hasFailed(now) || job.isOverdue(now)))
                 .limit(limit + 1L)
                 .toList();
         return new JobModel.JobPage(

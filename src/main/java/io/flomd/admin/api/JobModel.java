@@ -68,7 +68,7 @@ final class JobModel {
     }
 
     private static String state(JobHistory job, long nowMillis) {
-        if (job.hasFailed()) {
+        if (job.hasFailed(nowMillis)) {
             return "failed";
         } else if (job.isOverdue(nowMillis)) {
             return "overdue";

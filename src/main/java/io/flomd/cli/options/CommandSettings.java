@@ -170,6 +170,9 @@ public final class CommandSettings {
     /** How often the command runs on all hosts together; null if it runs at every call. */
     public @Nullable OncePer once;
 
+    /** Whether status 0 of a scheduled job is a success even after a signal. */
+    public boolean trustsExitStatus;
+
     public WithoutServer withoutServer = WithoutServer.FAIL;
 
     public CommandSettings(CommandLine line, Action action) {

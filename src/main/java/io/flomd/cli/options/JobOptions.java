@@ -12,9 +12,13 @@ record JobOptions(CommandSettings settings, CommandLine line) {
     private static final int DEFAULT_LEASE_MILLIS = 120_000;
 
     void apply() throws CommandFailure {
-        if (!line.has(Options.ONCE_PER) && !line.has(Options.RUN_ID)) {
-            throw CommandFailure.error("flom: " + (line.has(Options.RETRIES) ? Options.RETRIES : Options.OVERDUE_AFTER)
-                    + " requires --once-per or --run-id");
+        for (Option option : OptionValues.OF_JOBS) {
+            if (line.has(option) && !line.has(Options.ONCE_PER) && !line.has(Options.RUN_ID)) {
+                throw CommandFailure.error("flom: " + option + " requires --once-per or --run-id");
+            }
+        }
+        if (line.has(Options.RETRY_AFTER) && !line.has(Options.RETRIES)) {
+            throw CommandFailure.error("flom: " + Options.RETRY_AFTER + " requires --retries");
         }
         refuseIf(
                 settings.resourceName().text().equals(CommandSettings.DEFAULT_RESOURCE),
@@ -34,6 +38,7 @@ record JobOptions(CommandSettings settings, CommandLine line) {
         } catch (IllegalArgumentException e) {
             throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
         }
+        settings.trustsExitStatus = line.has(Options.TRUST_EXIT_STATUS);
         // A shorter lease from a configuration file is meant for other commands. --lease=TIME is applied later.
         settings.leaseMillis = Math.max(settings.leaseMillis, DEFAULT_LEASE_MILLIS);
         if (settings.socketName == null
@@ -49,10 +54,11 @@ record JobOptions(CommandSettings settings, CommandLine line) {
         String period = line.text(Options.ONCE_PER);
         String id = line.text(Options.RUN_ID);
         Integer retries = line.number(Options.RETRIES);
+        long retryAfter = Objects.requireNonNullElse(line.millis(Options.RETRY_AFTER), 0L);
         Long overdue = line.millis(Options.OVERDUE_AFTER);
         OncePer once = period == null ? OncePer.runId(Objects.requireNonNull(id)) : OncePer.period(period);
         once = id == null ? once : once.withRunId(id);
-        once = retries == null ? once : once.withRetries(retries);
+        once = retries == null ? once : once.withRetries(retries, Duration.ofMillis(retryAfter));
         return overdue == null ? once : once.overdueAfter(Duration.ofMillis(overdue));
     }
 

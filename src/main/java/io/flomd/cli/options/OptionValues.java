@@ -25,8 +25,13 @@ public final class OptionValues extends SettingValues {
     private static final List<Option> NEEDING_LEASE =
             List.of(Options.LEASE, Options.KEEP, Options.KEEP_IF, Options.HOLD, Options.TAKE, Options.TAKE_OVER);
 
-    private static final List<Option> OF_JOBS =
-            List.of(Options.ONCE_PER, Options.RUN_ID, Options.RETRIES, Options.OVERDUE_AFTER);
+    static final List<Option> OF_JOBS = List.of(
+            Options.ONCE_PER,
+            Options.RUN_ID,
+            Options.RETRIES,
+            Options.RETRY_AFTER,
+            Options.TRUST_EXIT_STATUS,
+            Options.OVERDUE_AFTER);
 
     private final CommandLine line;
 

@@ -130,6 +130,11 @@ public final class Options {
     public static final Option.Int RETRIES = add(own(OptionGroup.JOB, "retries")
             .byDefault("0")
             .integer(Argument.N, "How often other callers may repeat a failed or lost run."));
+    public static final Option.LongTime RETRY_AFTER = add(own(OptionGroup.JOB, "retry-after")
+            .byDefault("0")
+            .longTime("The minimum time between two attempts at a run."));
+    public static final Option.Flag TRUST_EXIT_STATUS = add(
+            own(OptionGroup.JOB, "trust-exit-status").flag("Count status 0 as a success even after TERM, INT or HUP."));
     public static final Option.LongTime OVERDUE_AFTER = add(own(OptionGroup.JOB, "overdue-after")
             .byDefault("1.5 periods")
             .longTime("Report the job as overdue this long after its last success."));

@@ -347,6 +347,9 @@ public final class Launcher implements Runnable, StartedCommand {
         boolean lastIsFromSignal = before >= 0 && !isExit(state, last) && (last == 127 || isExit(state, before));
         status = lastIsFromSignal ? before : last;
         signalled = status > SIGNALLED && !state.isEmpty() && !isExit(state, status);
+        if (receiver != null) {
+            receiver.onCommandEnd();
+        }
         notifyAll();
     }
 

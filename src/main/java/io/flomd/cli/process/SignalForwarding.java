@@ -45,6 +45,9 @@ public final class SignalForwarding implements ProcessSignals.Receiver {
     private final List<String> early = new ArrayList<>(1);
     private @Nullable ProcessTree target;
     private boolean forwarded;
+    private boolean hasCommandEnded;
+    private Interruption interruption = Interruption.NONE;
+    private @Nullable GroupWitness witness;
     private @Nullable Runnable afterCommand;
 
     private SignalForwarding(Collection<Integer> ignored, List<String> names, long flom, boolean isGuarded) {
@@ -98,6 +101,27 @@ public final class SignalForwarding implements ProcessSignals.Receiver {
         }
     }
 
+    /**
+     * Makes sure that {@link #interruption} misses no signal to the process group. Call it before the command starts.
+     */
+    public void watchGroup() {
+        witness = isGuarded || names.isEmpty() ? null : GroupWitness.start(ignored);
+    }
+
+    /** Records that later signals interrupt nothing. */
+    synchronized void onCommandEnd() {
+        hasCommandEnded = true;
+    }
+
+    /** Returns the first signal that told the command to stop. Call it as soon as the command has exited. */
+    public Interruption interruption() throws InterruptedException {
+        onCommandEnd();
+        Interruption ofGroup = witness == null ? Interruption.NONE : witness.end();
+        synchronized (this) {
+            return interruption.signal() == 0 ? ofGroup : interruption;
+        }
+    }
+
     /** Whether a terminating signal (HUP, INT, QUIT or TERM) was forwarded. */
     public synchronized boolean hasForwarded() {
         return forwarded;
@@ -128,6 +152,9 @@ public final class SignalForwarding implements ProcessSignals.Receiver {
         }
         synchronized (this) {
             forwarded |= TERMINATING.contains(name);
+            if (!hasCommandEnded && interruption.signal() == 0) {
+                interruption = Interruption.by(name);
+            }
         }
         runIfTerminating();
         ProcessTree tree;

@@ -8,11 +8,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason a short ASCII text for the user
  * @param holder the client whose attempt the reason describes, or null
+ * @param warning an ASCII text that the caller should show, or null
+ * @param retryInMillis with {@link JobVerdict#FAILED}, how soon the caller may try again; 0 for never
  */
 public record JobAnswer(
-        JobVerdict verdict, String reason, @Nullable String holder) {
+        JobVerdict verdict,
+        String reason,
+        @Nullable String holder,
+        @Nullable String warning,
+        long retryInMillis) {
+    public JobAnswer(JobVerdict verdict, String reason, @Nullable String holder) {
+        this(verdict, reason, holder, null, 0);
+    }
+
     public JobAnswer(JobVerdict verdict, JobRun run) {
         this(verdict, run.describe(), run.holder().name());
+    }
+
+    public JobAnswer withWarning(@Nullable String text) {
+        return new JobAnswer(verdict, reason, holder, text, retryInMillis);
+    }
+
+    public JobAnswer withRetryIn(long millis) {
+        return new JobAnswer(verdict, reason, holder, warning, millis);
     }
 
     public static JobAnswer refused(String reason) {

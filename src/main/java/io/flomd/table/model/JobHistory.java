@@ -7,6 +7,7 @@ import io.flomd.resource.RunId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
 
     /** A job is forgotten if nobody calls it for its overdue time and this much longer. */
     public static final Duration EXPIRY = Duration.ofDays(90);
+
+    /** For this many of its own periods, an outcome is not superseded by runs with another length of period. */
+    private static final long CURRENT_PERIODS = 2;
 
     /**
      * When the job was called, and what its latest callers have said about it.
@@ -44,11 +48,11 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
         return new JobHistory(name, next, runs, dropped, successMillis);
     }
 
-    /** Adds an attempt, and drops the oldest one at the limit. */
+    /** Adds an attempt, and drops an old one at the limit. */
     public JobHistory with(JobRun run) {
         List<JobRun> next = new ArrayList<>(runs);
+        JobRun oldest = next.size() >= MAX_RUNS ? next.remove(indexToDrop(run.startMillis())) : null;
         next.add(0, run);
-        JobRun oldest = next.size() > MAX_RUNS ? next.remove(MAX_RUNS) : null;
         List<RunId> gone = new ArrayList<>(dropped);
         if (oldest != null
                 && oldest.outcome() != JobRun.Outcome.NOT_STARTED
@@ -58,6 +62,29 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
             gone.add(oldest.id());
         }
         return new JobHistory(name, calls, List.copyOf(next), List.copyOf(gone), successMillis);
+    }
+
+    /** Chooses the oldest attempt that is not current, so that a frequent schedule cannot push out a rare one. */
+    private int indexToDrop(long nowMillis) {
+        for (int index = runs.size() - 1; index >= 0; index--) {
+            if (!isCurrent(runs.get(index), nowMillis)) {
+                return index;
+            }
+        }
+        return runs.size() - 1;
+    }
+
+    /** Whether this attempt decides the latest outcome for its length of period, and is recent enough to count. */
+    private boolean isCurrent(JobRun run, long nowMillis) {
+        JobPeriod period = run.origin().period();
+        if (period == null
+                || Math.abs(nowMillis - run.endMillis())
+                        >= Duration.ofMinutes(CURRENT_PERIODS * period.minutes())
+                                .toMillis()) {
+            return false;
+        }
+        JobRun last = latest(other -> !other.isRunning() && !other.origin().hasOtherLength(run.origin()));
+        return last != null && run.equals(Objects.requireNonNullElse(success(last.id()), last));
     }
 
     /**
@@ -120,13 +147,20 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
         return latest(run -> !run.isRunning());
     }
 
-    /** Whether the run that ended last has not succeeded, and nobody is trying it again. */
-    public boolean hasFailed() {
+    /**
+     * Whether the run that ended last has not succeeded, and nobody is trying it again. If several schedules share the
+     * name, this applies to each length of period.
+     */
+    public boolean hasFailed(long nowMillis) {
         JobRun last = lastEnded();
+        return latest(run -> isUnresolved(run) && (run.equals(last) || isCurrent(run, nowMillis))) != null;
+    }
+
+    private boolean isUnresolved(JobRun run) {
         JobRun running = running();
-        return last != null
-                && success(last.id()) == null
-                && (running == null || !running.id().equals(last.id()));
+        return run.outcome() != JobRun.Outcome.SUCCEEDED
+                && success(run.id()) == null
+                && (running == null || !running.id().equals(run.id()));
     }
 
     /** Returns when the job is overdue unless it succeeds first; {@link Long#MAX_VALUE} for never. */

@@ -1,8 +1,10 @@
 package io.flomd.table.model;
 
+import io.flomd.resource.JobPeriod;
 import io.flomd.resource.RunId;
 import java.time.Instant;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt at a run of a scheduled job. Times are milliseconds since the epoch.
@@ -12,7 +14,14 @@ import java.util.Locale;
  * @param status the exit status if it has succeeded or failed, and otherwise 0
  */
 public record JobRun(
-        RunId id, int attempt, Holder holder, long startMillis, long endMillis, Outcome outcome, int status) {
+        RunId id,
+        int attempt,
+        Holder holder,
+        Origin origin,
+        long startMillis,
+        long endMillis,
+        Outcome outcome,
+        int status) {
     /**
      * The caller that makes an attempt.
      *
@@ -20,6 +29,29 @@ public record JobRun(
      * @param sinceMicros the table's time at the start, which can differ from the time of day
      */
     public record Holder(String name, SessionId lease, long request, long caller, long sinceMicros) {}
+
+    /**
+     * What tells apart the jobs and schedules that share a name. An unknown value matches every other.
+     *
+     * @param period null if it is unknown, or the caller has only named its run
+     * @param program the {@linkplain io.flomd.resource.JobMessage.Details checksum} of the program; 0 if it is unknown
+     */
+    public record Origin(@Nullable JobPeriod period, long program) {
+        /** The origin of every attempt that began below table level 7. */
+        public static final Origin UNKNOWN = new Origin(null, 0);
+
+        public boolean hasOtherProgram(Origin other) {
+            return program != 0 && other.program != 0 && program != other.program;
+        }
+
+        public boolean hasOtherPeriod(Origin other) {
+            return period != null && other.period != null && !period.equals(other.period);
+        }
+
+        public boolean hasOtherLength(Origin other) {
+            return period != null && other.period != null && period.minutes() != other.period.minutes();
+        }
+    }
 
     public enum Outcome {
         RUNNING,
@@ -36,7 +68,7 @@ public record JobRun(
     }
 
     public JobRun ended(Outcome how, int exitStatus, long atMillis) {
-        return new JobRun(id, attempt, holder, startMillis, Math.max(startMillis, atMillis), how, exitStatus);
+        return new JobRun(id, attempt, holder, origin, startMillis, Math.max(startMillis, atMillis), how, exitStatus);
     }
 
     public boolean isRunning() {

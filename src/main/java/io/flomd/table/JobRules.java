@@ -1,0 +1,84 @@
+package io.flomd.table;
+
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobVerdict;
+import io.flomd.resource.RunId;
+import io.flomd.table.model.JobAnswer;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobRun;
+import io.flomd.text.TimeWithUnit;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Decides from a job's history whether a caller runs the job, and what it is told. */
+final class JobRules {
+    static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofMinutes(10);
+
+    private JobRules() {}
+
+    /** Returns why the caller's clock or period cannot be right, or null. */
+    static @Nullable String checkTime(JobMessage message, long nowMillis) {
+        long allowed = MAX_CLOCK_DIFFERENCE.toMillis();
+        if (message.clockMillis() < nowMillis - allowed || message.clockMillis() > nowMillis + allowed) {
+            return "the caller's clock shows " + Instant.ofEpochSecond(message.clockMillis() / 1_000)
+                    + " and the server's " + Instant.ofEpochSecond(nowMillis / 1_000) + "; they may differ by at most "
+                    + TimeWithUnit.of(allowed);
+        }
+        return JobHistory.isInFuture(message.run(), nowMillis)
+                ? "the period " + message.run() + " has not begun"
+                : null;
+    }
+
+    static JobAnswer decide(JobHistory job, JobMessage message, long nowMillis) {
+        RunId id = message.run();
+        JobRun success = job.success(id);
+        JobRun last = job.lastAttempt(id);
+        JobRun running = job.running();
+        if (success != null) {
+            return new JobAnswer(JobVerdict.SUCCEEDED, success).withWarning(doubtAbout(success, message));
+        } else if (last != null && last.isRunning()) {
+            return new JobAnswer(JobVerdict.RUNNING, last);
+        } else if (last != null && last.attempt() > message.retries()) {
+            return new JobAnswer(JobVerdict.FAILED, last);
+        } else if (last != null && retryInMillis(last, message, nowMillis) > 0) {
+            return new JobAnswer(JobVerdict.FAILED, last).withRetryIn(retryInMillis(last, message, nowMillis));
+        } else if (last == null && job.mayHaveDropped(id, nowMillis)) {
+            return JobAnswer.refused(
+                    "the period " + id + " is older than the " + JobHistory.MAX_RUNS + " runs that it remembers");
+        } else if (running != null && !running.id().isAfter(id)) {
+            return new JobAnswer(JobVerdict.OVERRUN, running);
+        }
+        return new JobAnswer(JobVerdict.DUE, "the run for " + id + " is still due", null);
+    }
+
+    static JobRun.Origin originOf(JobMessage message) {
+        return new JobRun.Origin(message.period(), message.details().program());
+    }
+
+    /** Returns a warning if the success may not have done the work that this caller means, and otherwise null. */
+    private static @Nullable String doubtAbout(JobRun success, JobMessage message) {
+        JobRun.Origin caller = originOf(message);
+        if (success.origin().hasOtherProgram(caller)) {
+            return "that was another program, so this one was skipped; the first -r names the job,"
+                    + " so give each job its own name and put a shared lock second, as in -r /backup -r /db";
+        } else if (success.origin().hasOtherPeriod(caller)
+                && success.startMillis() + MAX_CLOCK_DIFFERENCE.toMillis()
+                        < message.details().periodStartMillis()) {
+            return "that run had the period " + success.origin().period() + " and began before this period of "
+                    + message.period() + ", so this call was skipped; if the work is due, run it once with a new run ID"
+                    + " (flom --run-id), and give all callers the same period";
+        }
+        return null;
+    }
+
+    /**
+     * Returns how long the caller must wait after this attempt. One from a time when all clocks were ahead delays
+     * nobody.
+     */
+    private static long retryInMillis(JobRun last, JobMessage message, long nowMillis) {
+        long pause = message.details().retryAfterMillis();
+        long elapsed = nowMillis - last.endMillis();
+        return pause == 0 || elapsed < -MAX_CLOCK_DIFFERENCE.toMillis() ? 0 : Math.max(0, pause - elapsed);
+    }
+}

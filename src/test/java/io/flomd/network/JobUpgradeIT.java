@@ -1,0 +1,101 @@
+package io.flomd.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.table.LockTable;
+import io.flomd.testing.Releases;
+import io.flomd.testing.SystemRequirements;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Hosts with the flom of the latest release and with the current one share daily jobs while the servers are upgraded.
+ */
+@Tag("system")
+@Tag("release")
+class JobUpgradeIT {
+    /** These zones show the same time on consecutive days, so that the test need not wait for the next one. */
+    private static final List<String> DAYS = List.of("Etc/GMT+12", "Etc/GMT-12");
+
+    /** The test runs in the middle of this period. */
+    private final String period = "day@" + LocalTime.now(ZoneOffset.UTC).getHour() + ":00";
+
+    @TempDir
+    private Path root;
+
+    private final List<Caller> callers = new ArrayList<>();
+    private ClusterNodes nodes;
+    private int jobs;
+
+    private record Caller(Host host, Path jar) {}
+
+    @ParameterizedTest
+    @EnumSource(names = {"ONE_NODE", "THREE_NODES"})
+    void noRunIsRepeatedOrSkipped(ClusterNodes.Layout layout) throws IOException {
+        SystemRequirements.requireNamespaces("ip", "sysctl", "curl");
+        try (ClusterNodes started = new ClusterNodes(root, layout, List.of(), OtherBuilds.earlier(Releases.LATEST))) {
+            nodes = started;
+            callers.add(new Caller(
+                    nodes.addHost("old", "10.77.0.21"), OtherBuilds.earlierPackage(Releases.LATEST, "flom.jar")));
+            callers.add(new Caller(nodes.addHost("new", "10.77.0.22"), PackagedService.JARS.resolve("flom.jar")));
+            shareJobsAround(() -> upgrade("n1", "--flom.cluster.max-level=" + Releases.LATEST_TABLE_LEVEL));
+            shareJobsAround(() -> {
+                nodes.names().forEach(this::upgrade);
+                await().atMost(Duration.ofMinutes(2)).until(() -> nodes.level("n1") == LockTable.NEWEST_LEVEL);
+            });
+            shareJobsAround(() -> upgrade("n1"));
+        }
+    }
+
+    private void upgrade(String node, String... settings) {
+        assertThat(nodes.stop(node)).as(() -> nodes.log(node)).isZero();
+        nodes.install(node, PackagedService.arguments(), settings);
+        nodes.start(node);
+        nodes.awaitReady(node);
+    }
+
+    /** Each host runs a new job before the step. Afterwards both skip that day, and the other host runs the next. */
+    private void shareJobsAround(Runnable step) {
+        for (int first = 0; first < 2; first++) {
+            callOnBothHosts(jobs + first, first, 0);
+        }
+        step.run();
+        for (int first = 0; first < 2; first++) {
+            callOnBothHosts(jobs + first, first, 0);
+            callOnBothHosts(jobs + first, 1 - first, 1);
+        }
+        jobs += 2;
+    }
+
+    private void callOnBothHosts(int job, int first, int day) {
+        Path work = root.resolve("job" + job);
+        for (Caller caller : List.of(callers.get(first), callers.get(1 - first))) {
+            String output = caller.host.run(
+                    "env",
+                    "TZ=" + DAYS.get(day),
+                    Jvm.program(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-jar",
+                    caller.jar.toString(),
+                    "-a" + nodes.addresses("n1"),
+                    "-r/job" + job,
+                    "--once-per=" + period,
+                    "--",
+                    "sh",
+                    "-c",
+                    "echo $TZ >>" + work);
+            assertThat(output).isEmpty();
+            assertThat(work).hasContent(String.join("\n", DAYS.subList(0, day + 1)));
+        }
+    }
+}
