@@ -56,6 +56,7 @@ public final class JobCall {
     /** What the questions add to {@link #first}, until a server turns out not to support it. */
     private JobMessage.Details details;
 
+    private boolean lacksRetryDelay;
     private JobVerdict verdict = JobVerdict.DUE;
     private long retryInMillis;
     private @Nullable String holder;
@@ -253,7 +254,13 @@ public final class JobCall {
     public boolean begin() throws InterruptedException {
         // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
         return switch (ask(Step.BEGIN, Long.MAX_VALUE)) {
-            case STARTED -> true;
+            case STARTED -> {
+                // A server of 1.2.0 tells only in its description that an attempt is not the first.
+                if (lacksRetryDelay && state.startsWith("attempt ")) {
+                    addWarning("this retry was not delayed, because that requires flomd 1.3.0 and table level 7");
+                }
+                yield true;
+            }
             case SUCCEEDED, FAILED -> false;
             case RUNNING -> throw busy();
             default ->
@@ -367,10 +374,7 @@ public final class JobCall {
             return read(answer);
         }
         // A server below table level 7 refuses the details. Any other refusal will be repeated without them.
-        if (details.retryAfterMillis() > 0) {
-            addWarning(
-                    "the server does not keep the time between attempts; that requires flomd 1.3.0 and table level 7");
-        }
+        lacksRetryDelay = details.retryAfterMillis() > 0;
         details = JobMessage.Details.NONE;
         return ask(step, limitMillis);
     }

@@ -36,7 +36,7 @@ final class JobRules {
         JobRun last = job.lastAttempt(id);
         JobRun running = job.running();
         if (success != null) {
-            return new JobAnswer(JobVerdict.SUCCEEDED, success).withWarning(doubtAbout(success, message));
+            return new JobAnswer(JobVerdict.SUCCEEDED, success).withWarning(doubtAbout(job, success, message));
         } else if (last != null && last.isRunning()) {
             return new JobAnswer(JobVerdict.RUNNING, last);
         } else if (last != null && last.attempt() > message.retries()) {
@@ -57,19 +57,29 @@ final class JobRules {
     }
 
     /** Returns a warning if the success may not have done the work that this caller means, and otherwise null. */
-    private static @Nullable String doubtAbout(JobRun success, JobMessage message) {
+    private static @Nullable String doubtAbout(JobHistory job, JobRun success, JobMessage message) {
         JobRun.Origin caller = originOf(message);
         if (success.origin().hasOtherProgram(caller)) {
-            return "that was another program, so this one was skipped; the first -r names the job,"
-                    + " so give each job its own name and put a shared lock second, as in -r /backup -r /db";
+            return "that was another program, so this one was skipped; if they are two jobs, give each its own name"
+                    + " with the first -r and put the shared lock second, as in -r /backup -r /db";
         } else if (success.origin().hasOtherPeriod(caller)
-                && success.startMillis() + MAX_CLOCK_DIFFERENCE.toMillis()
-                        < message.details().periodStartMillis()) {
+                && isBeforePeriod(success, message)
+                && job.latest(run -> makesUpFor(run, message)) == null) {
             return "that run had the period " + success.origin().period() + " and began before this period of "
                     + message.period() + ", so this call was skipped; if the work is due, run it once with a new run ID"
                     + " (flom --run-id), and give all callers the same period";
         }
         return null;
+    }
+
+    private static boolean isBeforePeriod(JobRun run, JobMessage message) {
+        return run.startMillis() + MAX_CLOCK_DIFFERENCE.toMillis()
+                < message.details().periodStartMillis();
+    }
+
+    /** Whether somebody has followed the advice to do the work of the caller's period under a run ID. */
+    private static boolean makesUpFor(JobRun run, JobMessage message) {
+        return run.id().isNamed() && run.outcome() == JobRun.Outcome.SUCCEEDED && !isBeforePeriod(run, message);
     }
 
     /**

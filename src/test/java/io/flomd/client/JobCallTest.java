@@ -164,13 +164,19 @@ class JobCallTest {
     }
 
     @Test
-    void sendsNoDetailsToTheLogOfTableLevel6AndWarnsThatRetriesAreNotDelayed() throws Exception {
+    void sendsNoDetailsToTheLogOfTableLevel6AndWarnsOnlyWhenARetryIsNotDelayed() throws Exception {
         server.close();
         server = new TestServer(6, LIMITS, AccessRules.of(List.of()), (command, effects) -> {});
-        JobCall call = new JobCall(
-                client(System.currentTimeMillis() - MIDNIGHT), JOB, DAILY.withRetries(1, LIMIT), outage -> {});
-        assertThat(call.acquire()).isNotNull();
-        assertThat(call.warnings()).anyMatch(warning -> warning.contains("table level 7"));
+        FlomClient client = client(System.currentTimeMillis() - MIDNIGHT);
+        for (int retries = 0; retries <= 1; retries++) {
+            JobCall call = new JobCall(client, JOB, DAILY.withRetries(1, LIMIT), outage -> {});
+            HeldLock lock = call.acquire();
+            assertThat(call.warnings())
+                    .filteredOn(warning -> warning.contains("table level 7"))
+                    .hasSize(retries);
+            call.end(3);
+            lock.release();
+        }
         assertThat(server.applied)
                 .noneMatch(command -> command instanceof LeaseCommand.TellJob told
                         && !told.message().isPlain());

@@ -262,6 +262,20 @@ class JobsTest {
     }
 
     @Test
+    void warningOfAChangedPeriodEndsWhenANamedRunHasDoneTheWork() {
+        new Caller("a").run(Step.END, 0);
+        now += 120 * MINUTE;
+        Caller skipped = new Caller("b").oncePer("day@04:00", 0);
+        for (int status : new int[] {3, 0}) {
+            assertThat(skipped.answer().warning()).contains("run ID");
+            Caller byHand = new Caller("b").oncePer("day@04:00", 0);
+            byHand.run = RunId.named("by-hand-" + status);
+            byHand.run(Step.END, status);
+        }
+        assertThat(skipped.answer().warning()).isNull();
+    }
+
+    @Test
     void successInAnEarlierTimeZoneCausesNoWarning() {
         new Caller("east").oncePer("day", 1).run(Step.END, 0);
         Caller west = new Caller("west");
