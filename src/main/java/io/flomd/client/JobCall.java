@@ -36,6 +36,8 @@ public final class JobCall {
     private static final long RETRY_CHECK_MILLIS = 10_000;
 
     private static final long FIRST_ATTEMPT_CHECK_MILLIS = 100;
+    private static final String NOT_DELAYED =
+            "this retry was not delayed, because that requires flomd 1.3.0 and table level 7";
 
     private final FlomClient client;
     private final LeaseDriver lease;
@@ -118,7 +120,10 @@ public final class JobCall {
     <E extends Exception> boolean run(ScheduledWork<E> work) throws E, InterruptedException {
         try (HeldLock lock = acquire()) {
             if (lock == null) {
+                warnings.forEach(JobCall::log);
                 return false;
+            } else if (isUndelayedRetry()) {
+                log(subject() + NOT_DELAYED);
             }
             try {
                 work.run(lock);
@@ -132,6 +137,15 @@ public final class JobCall {
             }
             return true;
         }
+    }
+
+    private static void log(String warning) {
+        System.getLogger(FlomClient.class.getName()).log(System.Logger.Level.WARNING, warning);
+    }
+
+    private boolean isUndelayedRetry() {
+        // A server of 1.2.0 tells only in its description that an attempt is not the first.
+        return lacksRetryDelay && state.startsWith("attempt ");
     }
 
     /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
@@ -255,10 +269,7 @@ public final class JobCall {
         // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
         return switch (ask(Step.BEGIN, Long.MAX_VALUE)) {
             case STARTED -> {
-                // A server of 1.2.0 tells only in its description that an attempt is not the first.
-                if (lacksRetryDelay && state.startsWith("attempt ")) {
-                    addWarning("this retry was not delayed, because that requires flomd 1.3.0 and table level 7");
-                }
+                addWarning(isUndelayedRetry() ? NOT_DELAYED : null);
                 yield true;
             }
             case SUCCEEDED, FAILED -> false;

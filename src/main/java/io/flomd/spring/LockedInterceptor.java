@@ -80,7 +80,7 @@ final class LockedInterceptor implements MethodInterceptor {
         ThreadLocks.Call running = begin(client, locked, request);
         if (running == null) {
             if (job != null) {
-                job.onBusy();
+                job.onBusy(request);
             }
             return locked.skipped();
         }

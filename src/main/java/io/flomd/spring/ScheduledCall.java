@@ -41,14 +41,15 @@ final class ScheduledCall {
     }
 
     /** Logs that the method is skipped because its lock is busy. */
-    void onBusy() {
+    void onBusy(LockRequest request) {
         try {
             if (call.isRunElsewhere(ATTEMPT_START)) {
                 LOG.debug("Skipped: {}", call.describe());
             } else {
                 LOG.warn(
-                        "Skipped because the lock was busy, although no attempt is under way: {}."
-                                + " Set waitFor to wait longer for the lock.",
+                        "Skipped because one of the locks {} was busy, and no attempt is under way: {}."
+                                + " Set waitFor to wait longer.",
+                        request.parts().stream().map(LockRequest::resource).toList(),
                         call.describe());
             }
         } catch (InterruptedException e) {

@@ -11,7 +11,9 @@ import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
 import io.flomd.testing.MostlyWaits;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -23,6 +25,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,9 +182,33 @@ class JobCallTest {
             call.end(3);
             lock.release();
         }
+        assertThat(logOf(() -> run(client, DAILY.withRetries(2, LIMIT)))).contains("not delayed");
         assertThat(server.applied)
                 .noneMatch(command -> command instanceof LeaseCommand.TellJob told
                         && !told.message().isPlain());
+    }
+
+    @Test
+    void skipAfterAChangeOfThePeriodIsLogged() throws Exception {
+        run(client(0), DAILY);
+        long later = Duration.ofHours(2).toMillis();
+        serverMillis.addAndGet(later);
+        assertThat(logOf(() -> run(client(later), OncePer.period("day@01:00").inZone(ZoneOffset.UTC))))
+                .contains("had the period day");
+    }
+
+    private static String logOf(Callable<?> action) throws Exception {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(text, new SimpleFormatter());
+        Logger logger = Logger.getLogger(FlomClient.class.getName());
+        logger.addHandler(handler);
+        try {
+            action.call();
+        } finally {
+            logger.removeHandler(handler);
+            handler.close();
+        }
+        return text.toString(StandardCharsets.UTF_8);
     }
 
     @Test

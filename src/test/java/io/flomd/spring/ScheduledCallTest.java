@@ -100,7 +100,7 @@ class ScheduledCallTest {
             assertThat(context.getBean(Reports.class).write(runs::incrementAndGet))
                     .isNull();
         });
-        assertThat(log.getAll()).contains("no attempt is under way", "/report", "waitFor");
+        assertThat(log.getAll()).contains("no attempt is under way", "locks [/report]", "waitFor");
     }
 
     @Test
