@@ -50,7 +50,7 @@ final class JobTraces {
     private final class Caller {
         final LeaseKey key = new LeaseKey((long) commands.size() << 5, 1);
         final ResourceName job = ResourceName.of(oneIn(5) ? anyOf(RARE_JOBS) : FREQUENT_JOB);
-        final @Nullable JobPeriod period = oneIn(12) ? null : somePeriod();
+        final @Nullable JobPeriod period = oneIn(12) ? null : new JobPeriod(oneIn(8) ? 1_440 : 60, 0);
         final RunId run = period == null ? RunId.named("r" + random.nextInt(2)) : someRun(period);
         final int retries = random.nextInt(3);
         final long overdueMillis = random.nextInt(3) * 60L * MINUTE_MILLIS;
@@ -141,9 +141,52 @@ final class JobTraces {
     static List<LockCommand> generate(Random random, int level) {
         JobTraces trace = new JobTraces(random, level);
         trace.add(new LockCommand.Configure(1, 0, LIMITS, TableZone.UTC));
+        if (level >= LockTable.LEVEL_7) {
+            trace.shareOneName();
+        }
         trace.callJobs();
         trace.letJobsExpire();
         return trace.commands;
+    }
+
+    /**
+     * Retries an hourly run, and fills the history with shorter ones. Both happen in the last millisecond before a rule
+     * changes, and in the first one after that.
+     */
+    private void shareOneName() {
+        Caller caller = new Caller();
+        add(new LeaseCommand.Acquire(
+                caller.key, 1, nowMicros, Wish.of(FREQUENT_JOB).request(), LockTimes.NONE));
+        long start = wallMillis;
+        attempt(caller, 60, start, 1);
+        attempt(caller, 60, start + MINUTE_MILLIS - 1, 1);
+        attempt(caller, 60, start + MINUTE_MILLIS, random.nextInt(2));
+        for (int run = 0; run < JobHistory.MAX_RUNS; run++) {
+            attempt(caller, 1, wallMillis + MINUTE_MILLIS, 0);
+        }
+        attempt(caller, 1, start + 121 * MINUTE_MILLIS - 1, 0);
+        attempt(caller, 1, wallMillis + 1, 0);
+        add(new LeaseCommand.End(caller.key, nowMicros));
+        add(new LockCommand.ForgetJob(ResourceName.of(FREQUENT_JOB), nowMicros));
+    }
+
+    private void attempt(Caller holder, int minutes, long atMillis, int status) {
+        wallMillis = atMillis;
+        JobPeriod period = new JobPeriod(minutes, 0);
+        RunId run = new RunId(minutes, period.boundaryOf(atMillis / MINUTE_MILLIS), "");
+        JobMessage begin = new JobMessage(
+                Step.BEGIN,
+                ResourceName.of(FREQUENT_JOB),
+                period,
+                run,
+                commands.size(),
+                atMillis,
+                1,
+                0,
+                0,
+                new JobMessage.Details(minutes, 0, MINUTE_MILLIS));
+        add(new LeaseCommand.TellJob(holder.key, nowMicros, atMillis, begin));
+        add(new LeaseCommand.TellJob(holder.key, nowMicros, atMillis, begin.next(Step.END, 0, status)));
     }
 
     private void callJobs() {
@@ -177,15 +220,6 @@ final class JobTraces {
             }
             caller.tell(Step.CHECK);
         }
-    }
-
-    /** From table level 7 on, daily calls come only at first, so that the hourly ones would push them out. */
-    private JobPeriod somePeriod() {
-        return table.level() < LockTable.LEVEL_7
-                ? new JobPeriod(oneIn(8) ? 1_440 : 60, 0)
-                : new JobPeriod(
-                        commands.size() < COMMANDS / 8 && oneIn(3) ? anyOf(List.of(360, 720, 1_440)) : 60,
-                        oneIn(8) ? 5 : 0);
     }
 
     private JobMessage.Details someDetails() {
