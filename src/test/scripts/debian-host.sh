@@ -10,6 +10,9 @@ set -euo pipefail
 system=$(realpath -m "$1")
 shared=$(realpath "$2")
 
+# Tests in several forks share the system, so only one of them may install it.
+exec 9>"$system.lock"
+flock 9
 packages='systemd-sysv,default-jre-headless,needrestart,curl'
 if ! grep -qsx "$packages" "$system.complete"; then
     # shellcheck disable=SC1091
@@ -18,13 +21,15 @@ if ! grep -qsx "$packages" "$system.complete"; then
     mirror=$(apt-get indextargets --format '$(REPO_URI) $(RELEASE)' 'Created-By: Packages' \
         | awk -v release="$release" '$2 == release {print $1; exit}')
     [ -n "$mirror" ] || { echo "debian-host: apt has no mirror for $release" >&2; exit 1; }
-    rm -rf "$system"
-    debootstrap --variant=minbase --include="$packages" "$release" "$system" "$mirror" >"$system.log" 2>&1 \
+    rm -rf --one-file-system "$system"
+    # The mount namespace keeps a failed installation from leaving /proc mounted.
+    unshare --mount debootstrap --variant=minbase --include="$packages" "$release" "$system" "$mirror" >"$system.log" 2>&1 \
         || { tail -20 "$system.log" >&2; exit 1; }
     # Mask the units that would wait for a network or for user input.
     systemctl --root="$system" mask systemd-networkd-wait-online.service systemd-firstboot.service 2>/dev/null
     echo "$packages" >"$system.complete"
 fi
+exec 9>&-
 
 # Move into a new control group, in which systemd can create its own groups.
 for groups in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do
@@ -44,7 +49,7 @@ end() {
     done
 }
 systemd-nspawn --quiet --directory="$system" --volatile=overlay --bind-ro="$shared:/srv" --private-network --register=no --keep-unit \
-    --boot --console=pipe >"$system.console" 2>&1 </dev/null &
+    --machine="debian-host-$$" --hostname=debian-host --boot --console=pipe >"$system.$$.console" 2>&1 </dev/null &
 container=$!
 trap end EXIT
 trap 'exit 0' TERM
@@ -60,5 +65,5 @@ for _ in $(seq 600); do
     sleep 0.1
 done
 echo "debian-host: systemd has not started" >&2
-cat "$system.console" >&2
+cat "$system.$$.console" >&2
 exit 1
