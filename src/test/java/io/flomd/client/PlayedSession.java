@@ -130,6 +130,9 @@ public final class PlayedSession {
             if (!isDecided && state.isDecided()) {
                 isDecided = true;
                 if (state.failure == null) {
+                    if (state.grant.token() == null) {
+                        throw new AssertionError("a grant has no fencing token");
+                    }
                     caller.onGranted(String.valueOf(session.secret()), state.grant.token(), this::release);
                 } else {
                     caller.onFailed(state.failure.get());

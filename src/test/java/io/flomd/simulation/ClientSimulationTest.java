@@ -24,25 +24,25 @@ class ClientSimulationTest {
 
     enum Fault {
         LEASE_COUNTED_FROM_THE_ANSWER(
-                134, "client/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
+                481, "client/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
         LEASE_ENDED_WHILE_HOLDERS_STOP(
-                96, "client/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
-        ONE_LONG_ATTEMPT(2, "client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
-        LATE_ANSWERS_IGNORED(86, "client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
+                206, "client/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
+        ONE_LONG_ATTEMPT(17, "client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
+        LATE_ANSWERS_IGNORED(197, "client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
         NO_WAIT_FOR_A_SERVER(0, "client/Patience", "of", "mayWait", "false", "has given up"),
         PROMISE_CONFIRMED_BUT_STILL_TRUSTED(
-                225,
+                541,
                 "client/LeaseValidity",
                 "untilNanos",
                 "max",
                 "(heard > 0 ? 90_000_000_000L : $)",
                 "that has ended"),
-        PROMISE_TO_LEASE_NOT_HONOURED(199, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
+        PROMISE_TO_LEASE_NOT_HONOURED(228, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
         RESUMPTION_TAKEN_AS_CONFIRMATION(
-                2, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "relies on a promise"),
+                14, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "relies on a promise"),
         LAST_NODE_PROMISES_NOTHING(
-                112, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
-        REQUESTS_NOT_SENT_AGAIN(15, "client/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
+                250, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
+        REQUESTS_NOT_SENT_AGAIN(83, "client/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 
         /**
          * The seed at which the search begins. A change to the simulation makes the search longer, but does not fail
