@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.cli.process.ProcessTree;
 import io.flomd.server.TestServer;
+import io.flomd.testing.DefaultSignals;
 import io.flomd.testing.ProcessTrees;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +56,9 @@ class TerminalIT {
     /** Runs a shell script in a terminal. Its output goes to the file {@code out}. */
     private void start(String... lines) throws IOException {
         Path script = new FlomScript(dir, server.address().getPort()).write("test.sh", lines);
-        terminal = new ProcessBuilder("script", "-q", "-c", "exec bash " + script, "/dev/null")
+        List<String> command = new ArrayList<>(DefaultSignals.ENV);
+        command.addAll(List.of("script", "-q", "-c", "exec bash " + script, "/dev/null"));
+        terminal = new ProcessBuilder(command)
                 .redirectOutput(dir.resolve("out").toFile())
                 .redirectErrorStream(true)
                 .start();
