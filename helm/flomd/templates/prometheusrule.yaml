@@ -50,12 +50,12 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdNotReady") }}
         - alert: FlomdRestarted
           expr: >-
-            max by (namespace, job) (changes(max by (namespace, job, pod) (process_start_time_seconds{ {{- $series -}} })[1h:1m])) > 1
+            max by (namespace, job) (changes(max by (namespace, job, pod) (process_start_time_seconds{ {{- $series -}} })[1h:1m])) > 2
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
             summary: 'A flomd pod restarted {{ "{{ $value }}" }} times within an hour'
-            description: 'At each restart, the locks held through connections to this pod were lost.'
+            description: 'It may be crashing. No new locks are granted through it while it restarts.'
             {{- include "flomd.runbook" (list $ "FlomdRestarted") }}
         - alert: FlomdErrors
           expr: >-
@@ -118,9 +118,10 @@ spec:
             summary: '{{ "{{ $labels.limit }}" }} has been reached'
             description: 'flomd refused clients because the limit {{ "{{ $labels.limit }}" }} was reached.'
             {{- include "flomd.runbook" (list $ "FlomdLimitReached") }}
+        {{- /* In the alerts on waits, holds and group conflicts, the gauge after "or" stands in on servers before 1.3.0. */}}
         - alert: FlomdWaitTooLong
           expr: >-
-            max by (namespace, job) (flom_waiters_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.waitSeconds }}
+            max by (namespace, job) (flom_waiters_blocked_oldest_seconds{ {{- $series -}} } or flom_waiters_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.waitSeconds }}
           for: 1m
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
@@ -130,7 +131,7 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdWaitTooLong") }}
         - alert: FlomdHoldTooLong
           expr: >-
-            max by (namespace, job) (flom_holders_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.holdSeconds }}
+            max by (namespace, job) (flom_holders_working_oldest_seconds{ {{- $series -}} } or flom_holders_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.holdSeconds }}
           for: 1m
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
@@ -167,7 +168,7 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdLocksLost") }}
         - alert: FlomdLineTooLong
           expr: >-
-            max by (namespace, job) (flom_waiters_longest_line{ {{- $series -}} }) > {{ int64 $over.lineWaiters }}
+            max by (namespace, job) (flom_waiters_blocked_longest_line{ {{- $series -}} } or flom_waiters_longest_line{ {{- $series -}} }) > {{ int64 $over.lineWaiters }}
           for: 5m
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
@@ -255,13 +256,22 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdDiscoveryUnanswered") }}
         - alert: FlomdGroupConflict
           expr: >-
-            max by (namespace, job) (max_over_time(flom_discovery_other_tables{ {{- $series -}} }[2m])) > 0
+            max by (namespace, job) (max_over_time(flom_discovery_conflicts{ {{- $series -}} }[2m]) or max_over_time(flom_discovery_other_tables{ {{- $series -}} }[2m])) > 0
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:
             summary: 'Another lock table answers in the multicast group'
             description: 'Clients that accept both servers take no locks, and older clients can run two jobs at once.'
             {{- include "flomd.runbook" (list $ "FlomdGroupConflict") }}
+        - alert: FlomdGroupShared
+          expr: >-
+            max by (namespace, job) (max_over_time(flom_discovery_other_tables{ {{- $series -}} }[2m]) - max_over_time(flom_discovery_conflicts{ {{- $series -}} }[2m])) > 0
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'A server with another service name answers in the multicast group'
+            description: 'Only clients that use discovery without a service name are affected.'
+            {{- include "flomd.runbook" (list $ "FlomdGroupShared") }}
         {{- end }}
         {{- if .Values.cluster.enabled }}
         - alert: FlomdNoLeader

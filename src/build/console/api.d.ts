@@ -238,6 +238,7 @@ interface Info {
 interface JobPage {
   persistent: boolean;
   items: Job[];
+  total: number;
   next?: string;
 }
 
@@ -249,6 +250,15 @@ interface Job {
   lastSuccess?: string;
   overdueAt?: string;
   runs: JobRun[];
+  gaps: JobGap[];
+  failureIndex?: number;
+}
+
+interface JobGap {
+  after: string;
+  first: string;
+  last: string;
+  periods: number;
 }
 
 interface JobRun {

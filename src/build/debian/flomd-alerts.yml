@@ -21,12 +21,12 @@ groups:
           summary: flomd is not ready
           description: flomd is running, but is not accepting clients or has not joined its multicast group. See /actuator/health.
       - alert: FlomdRestarted
-        expr: max by (job) (changes(max by (job, instance) (process_start_time_seconds{job="flomd"})[1h:1m])) > 1
+        expr: max by (job) (changes(max by (job, instance) (process_start_time_seconds{job="flomd"})[1h:1m])) > 2
         labels:
           severity: warning
         annotations:
           summary: A flomd server restarted {{ $value }} times within an hour
-          description: At each restart, the locks held through connections to this server were lost.
+          description: It may be crashing. No new locks are granted through it while it restarts.
       - alert: FlomdErrors
         expr: sum by (job) (increase(logback_events_total{job="flomd",level="error"}[5m]) unless on (job, instance) max_over_time(flom_draining_seconds{job="flomd"}[5m]) > 0) > 0
         labels:
@@ -74,7 +74,7 @@ groups:
           summary: '{{ $labels.limit }} has been reached'
           description: flomd refused clients because the limit {{ $labels.limit }} was reached.
       - alert: FlomdWaitTooLong
-        expr: max by (job) (flom_waiters_oldest_seconds{job="flomd"}) > 600
+        expr: max by (job) (flom_waiters_blocked_oldest_seconds{job="flomd"} or flom_waiters_oldest_seconds{job="flomd"}) > 600
         for: 1m
         labels:
           severity: warning
@@ -82,7 +82,7 @@ groups:
           summary: A client has been waiting for {{ $value | humanizeDuration }}
           description: A client is holding a lock for a long time, or clients are deadlocked.
       - alert: FlomdHoldTooLong
-        expr: max by (job) (flom_holders_oldest_seconds{job="flomd"}) > 86400
+        expr: max by (job) (flom_holders_working_oldest_seconds{job="flomd"} or flom_holders_oldest_seconds{job="flomd"}) > 86400
         for: 1m
         labels:
           severity: warning
@@ -111,7 +111,7 @@ groups:
           summary: Clients have lost locks in the last 15 minutes
           description: Their work may be incomplete. The log names each lock, its holder and the cause.
       - alert: FlomdLineTooLong
-        expr: max by (job) (flom_waiters_longest_line{job="flomd"}) > 100
+        expr: max by (job) (flom_waiters_blocked_longest_line{job="flomd"} or flom_waiters_longest_line{job="flomd"}) > 100
         for: 5m
         labels:
           severity: warning
@@ -178,12 +178,19 @@ groups:
           summary: 'Discovery queries are not being answered: {{ $labels.outcome }}'
           description: Clients that rely on multicast discovery may not find flomd.
       - alert: FlomdGroupConflict
-        expr: max by (job) (max_over_time(flom_discovery_other_tables{job="flomd"}[2m])) > 0
+        expr: max by (job) (max_over_time(flom_discovery_conflicts{job="flomd"}[2m]) or max_over_time(flom_discovery_other_tables{job="flomd"}[2m])) > 0
         labels:
           severity: critical
         annotations:
           summary: Another lock table answers in the multicast group
           description: Clients that accept both servers take no locks, and older clients can run two jobs at once.
+      - alert: FlomdGroupShared
+        expr: max by (job) (max_over_time(flom_discovery_other_tables{job="flomd"}[2m]) - max_over_time(flom_discovery_conflicts{job="flomd"}[2m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A server with another service name answers in the multicast group
+          description: Only clients that use discovery without a service name are affected.
       - alert: FlomdNoLeader
         expr: max by (job) (flom_cluster_leader_known{job="flomd"}) == 0
         for: 1m

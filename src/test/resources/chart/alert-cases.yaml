@@ -68,7 +68,7 @@ tests:
       - eval_time: 8m
         alertname: FlomdNotReady
         exp_alerts: []
-  # Two pods came after the first.
+  # Three pods came after the first.
   - interval: 30s
     input_series:
       - series: 'process_start_time_seconds{namespace="locking",job="flomd",pod="flomd-0",instance="a"}'
@@ -76,7 +76,9 @@ tests:
       - series: 'process_start_time_seconds{namespace="locking",job="flomd",pod="flomd-0",instance="b"}'
         values: '_x11 1300x10 _x50'
       - series: 'process_start_time_seconds{namespace="locking",job="flomd",pod="flomd-0",instance="c"}'
-        values: '_x22 1660x40'
+        values: '_x22 1660x10'
+      - series: 'process_start_time_seconds{namespace="locking",job="flomd",pod="flomd-0",instance="d"}'
+        values: '_x33 1990x40'
     alert_rule_test:
       - eval_time: 20m
         alertname: FlomdRestarted
@@ -87,15 +89,15 @@ tests:
               service: flomd
               job: flomd
             exp_annotations:
-              summary: 'A flomd pod restarted 2 times within an hour'
-              description: 'At each restart, the locks held through connections to this pod were lost.'
-  # One upgrade.
+              summary: 'A flomd pod restarted 3 times within an hour'
+              description: 'It may be crashing. No new locks are granted through it while it restarts.'
+  # An upgrade, and the restart that lets the table level rise.
   - interval: 30s
     input_series:
       - series: 'process_start_time_seconds{namespace="locking",job="flomd",pod="flomd-0",instance="a"}'
         values: '1000x10 _x60'
       - series: 'process_start_time_seconds{namespace="locking",job="flomd",pod="flomd-0",instance="b"}'
-        values: '_x11 1300x60'
+        values: '_x11 1300x10 1660x50'
     alert_rule_test:
       - eval_time: 20m
         alertname: FlomdRestarted
@@ -731,4 +733,57 @@ tests:
               description: 'Clients that accept both servers take no locks, and older clients can run two jobs at once.'
       - eval_time: 10m
         alertname: FlomdGroupConflict
+        exp_alerts: []
+  # A server with another service name answers, and later takes the name of this one.
+  - interval: 30s
+    input_series:
+      - series: 'flom_discovery_other_tables{namespace="locking",job="flomd"}'
+        values: '1x30'
+      - series: 'flom_discovery_conflicts{namespace="locking",job="flomd"}'
+        values: '0x10 1x20'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: FlomdGroupConflict
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: FlomdGroupShared
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: locking, service: flomd, job: flomd}
+            exp_annotations:
+              summary: 'A server with another service name answers in the multicast group'
+              description: 'Only clients that use discovery without a service name are affected.'
+      - eval_time: 10m
+        alertname: FlomdGroupShared
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: FlomdGroupConflict
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: locking, service: flomd, job: flomd}
+            exp_annotations:
+              summary: 'Another lock table answers in the multicast group'
+              description: 'Clients that accept both servers take no locks, and older clients can run two jobs at once.'
+  # Many hosts wait for the outcome of a long job, and a leader has held its lock for days.
+  - interval: 30s
+    input_series:
+      - series: 'flom_waiters_oldest_seconds{namespace="locking",job="flomd"}'
+        values: '3600x30'
+      - series: 'flom_waiters_blocked_oldest_seconds{namespace="locking",job="flomd"}'
+        values: '0x30'
+      - series: 'flom_waiters_longest_line{namespace="locking",job="flomd"}'
+        values: '300x30'
+      - series: 'flom_waiters_blocked_longest_line{namespace="locking",job="flomd"}'
+        values: '0x30'
+      - series: 'flom_holders_oldest_seconds{namespace="locking",job="flomd"}'
+        values: '300000x30'
+      - series: 'flom_holders_working_oldest_seconds{namespace="locking",job="flomd"}'
+        values: '3600x30'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: FlomdWaitTooLong
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: FlomdLineTooLong
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: FlomdHoldTooLong
         exp_alerts: []

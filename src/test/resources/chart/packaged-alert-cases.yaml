@@ -11,11 +11,11 @@ tests:
       - {series: 'process_start_time_seconds{job="flomd",instance="c:8080"}', values: 0x6 420x13}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 15m, exp_samples: []}
-  # A job fails, and the server restarts twice and then stays down.
+  # A job fails, and the server restarts three times and then stays down.
   - interval: 1m
     input_series:
       - {series: 'up{job="flomd",instance="a:8080"}', values: 1x10 0x10}
-      - {series: 'process_start_time_seconds{job="flomd",instance="a:8080"}', values: 0x2 180x2 360x4}
+      - {series: 'process_start_time_seconds{job="flomd",instance="a:8080"}', values: 0x2 180x2 360x1 480x2}
       - {series: 'flom_job_failed{job="flomd",instance="a:8080",resource="/nightly"}', values: 1x10}
     promql_expr_test:
       - expr: count by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))

@@ -3,7 +3,7 @@ import { html, nothing, repeat } from './lit.js';
 import { openAccess } from './access.js';
 import { confirm } from './confirm.js';
 import { filters } from './filters.js';
-import { age, counted, duration, moment, stamp } from './format.js';
+import { age, count, counted, duration, moment, stamp } from './format.js';
 import { link } from './links.js';
 import { ask, segment } from './server.js';
 import { mayChange } from './state.js';
@@ -23,13 +23,16 @@ const OUTCOMES = {
  * @param {Record<string, string | undefined>} parameters
  */
 export function jobs(parameters) {
-  const shown = view(() => /** @type {Promise<JobPage>} */ (ask('jobs', { failing: parameters.failing, cursor: parameters.from, limit: LIMIT })));
+  const shown = view(() => /** @type {Promise<JobPage>} */ (ask('jobs', {
+    failing: parameters.failing, contains: parameters.name, sort: 'failing', cursor: parameters.from, limit: LIMIT,
+  })));
   return {
     title: 'Jobs',
     refresh: shown.refresh,
     stop: shown.stop,
     render: () => html`<header class="page"><h1>Jobs</h1></header>
-      ${filters('jobs', parameters, ['failing'], html`
+      ${filters('jobs', parameters, ['name', 'failing'], html`
+        <label>Name <input name="name" size="20" .value=${parameters.name ?? ''} autocomplete="off" spellcheck="false"></label>
         <label class="check"><input type="checkbox" name="failing" .checked=${parameters.failing === 'true'}> Failed or overdue only</label>`)}
       ${shown.render((page) => html`${inMemory(page)}${page.items.length ? list(page, parameters) : empty(parameters)}`)}`,
   };
@@ -65,35 +68,61 @@ const inMemory = ({ persistent }) => (persistent ? nothing
   : html`<p class="hint exact">This server keeps its records in memory. After a restart, a job can run again in the same period.</p>`);
 
 /** @param {Record<string, string | undefined>} parameters */
-const empty = ({ failing }) => (failing ? html`<div class="empty"><h2>No job has failed or is overdue</h2></div>`
+const empty = ({ failing, name }) => (failing || name ? html`<div class="empty"><h2>${name ? 'No job matches the filters' : 'No job has failed or is overdue'}</h2></div>`
   : html`<div class="empty"><h2>No jobs</h2><p>This command runs a job once a day, however many hosts call it:</p>
     <pre><code>flom -r /nightly --once-per=day -- nightly</code></pre></div>`);
 
+/** @param {JobGap} gap */
+const periods = ({ first, last }) => (first === last ? first : `${first} to ${last}`);
+
 /**
- * Draws one mark for each attempt, oldest first. Those without success are taller, so that colour is not the only cue.
+ * Returns the attempts, newest first. The latest attempt of each run comes with the periods without a run that follow it.
  *
- * @param {JobRun[]} runs
+ * @param {Job} one
  */
-const strip = (runs) => html`<span class="strip" role="img"
-  aria-label=${`${runs.filter((run) => run.outcome === 'succeeded').length} of ${counted(runs.length, 'attempt')} succeeded`}>${
-  [...runs].reverse().map((run) => html`<i class=${OUTCOMES[run.outcome][1]} title=${`${run.id}: ${outcome(run)}`}></i>`)}</span>`;
+const history = ({ runs, gaps }) => runs.map((run) => ({
+  run, gap: run === runs.find(({ id }) => id === run.id) ? gaps.find(({ after }) => after === run.id) : undefined,
+}));
+
+/**
+ * Draws one mark for each attempt and each gap, oldest first. Their shapes differ, so that colour is not the only cue.
+ *
+ * @param {Job} one
+ */
+const strip = (one) => html`<span class="strip" role="img"
+  aria-label=${`${one.runs.filter((run) => run.outcome === 'succeeded').length} of ${counted(one.runs.length, 'attempt')} succeeded`}>${
+  history(one).reverse().map(({ run, gap }) => html`<i class=${OUTCOMES[run.outcome][1]} title=${`${run.id}: ${outcome(run)}`}></i>${
+    gap ? html`<i class="skipped" title=${`${periods(gap)}: No run`}></i>` : nothing}`)}</span>`;
+
+/**
+ * Renders the overview's section on failed and overdue jobs, which is absent while there are none.
+ *
+ * @param {JobPage} page
+ */
+export const failingJobs = ({ items, total }) => (total ? html`<section aria-label="Failed and overdue jobs">
+  <header><h2>Failed and overdue jobs</h2>${total > items.length ? html`<a href=${link('jobs', { failing: 'true' })}>Show all ${count(total)}</a>` : nothing}</header>
+  ${table(items)}</section>` : nothing);
 
 /**
  * @param {JobPage} page
  * @param {Record<string, string | undefined>} parameters
  */
-const list = ({ items, next }, parameters) => html`
+const list = ({ items, next, total }, parameters) => html`${table(items)}
+  <p class="next"><span class="quiet">${total > items.length ? `${items.length} of ` : ''}${counted(total, 'job')}</span>
+    ${next ? html`<a href=${link('jobs', { ...parameters, from: next })}>Next ${LIMIT}</a>` : nothing}</p>`;
+
+/** @param {Job[]} items */
+const table = (items) => html`
   <table class="rows jobs list" aria-label="Jobs"><thead><tr>
     <th scope="col">Job</th><th scope="col" class="c-short">State</th><th scope="col" class="c-strip">Recent runs</th>
     <th scope="col">Latest run</th><th scope="col" class="c-short">Last success</th></tr></thead>
   <tbody>${repeat(items, (one) => one.name, (one) => html`<tr>
     <td><a class="name" href=${link('job', { name: one.name })}>${visible(one.name)}</a><div class="detail">${schedule(one)}</div></td>
     <td>${badge(STATES[one.state])}</td>
-    <td>${strip(one.runs)}</td>
-    <td>${one.runs.slice(0, 1).map((run) => html`${run.id}: ${outcome(run)}
+    <td>${strip(one)}</td>
+    <td>${one.runs.slice(one.failureIndex).slice(0, 1).map((run) => html`${run.id}: ${outcome(run)}
       <div class="detail">${duration(run.durationMillis)}, ${visible(run.holder)}</div>`)}</td>
-    <td data-label="last success">${ago(one.lastSuccess)}</td></tr>`)}</tbody></table>
-  ${next ? html`<p class="next"><a href=${link('jobs', { ...parameters, from: next })}>Next ${LIMIT}</a></p>` : nothing}`;
+    <td data-label="last success">${ago(one.lastSuccess)}</td></tr>`)}</tbody></table>`;
 
 /** @param {Job} one */
 const details = (one) => html`
@@ -110,7 +139,8 @@ const details = (one) => html`
     <table class="rows jobs"><thead><tr>
       <th scope="col">Run</th><th scope="col">Outcome</th><th scope="col">Holder</th>
       <th scope="col" class="c-short">Start</th><th scope="col" class="c-short">Duration</th></tr></thead>
-    <tbody>${one.runs.map((run) => html`<tr>
+    <tbody>${history(one).map(({ run, gap }) => html`${gap ? html`<tr>
+      <td>${periods(gap)}</td><td colspan="4" class="quiet">No run${gap.periods > 1 ? ` in ${counted(gap.periods, 'period')}` : ''}</td></tr>` : nothing}<tr>
       <td>${run.id} ${run.attempt > 1 ? html`<span class="tag">attempt ${run.attempt}</span>` : nothing}</td>
       <td>${badge([outcome(run), OUTCOMES[run.outcome][1]])}</td>
       <td>${visible(run.holder)}</td>

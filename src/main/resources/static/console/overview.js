@@ -1,8 +1,9 @@
-/** The overview page: deadlocks, charts of the last hour, the longest waits and holds, and recent events. */
+/** The overview page: deadlocks, failing jobs, charts of the last hour, the longest waits and holds, and recent events. */
 import { html, nothing } from './lit.js';
 import { deadlocks } from './deadlock.js';
 import { feed } from './feed.js';
 import { figures } from './figures.js';
+import { failingJobs } from './jobs.js';
 import { link } from './links.js';
 import { nodes } from './nodes.js';
 import { lesson } from './parts.js';
@@ -14,14 +15,15 @@ const SHOWN = 6;
 const GRAPH_NODES_MAX = 200;
 
 /**
- * Loads the longest waits, the longest holds and the wait graph.
+ * Loads the longest waits, the longest holds, the wait graph and the failing jobs.
  *
- * @returns {Promise<[Page<ResourceSummary>, Page<ResourceSummary>, Graph]>}
+ * @returns {Promise<[Page<ResourceSummary>, Page<ResourceSummary>, Graph, JobPage]>}
  */
 const load = () => Promise.all([
   ask('resources', { waiting: true, sort: 'longestWait', order: 'desc', limit: SHOWN }),
   ask('resources', { sort: 'longestHold', order: 'desc', limit: SHOWN }),
   ask('graph', { limit: GRAPH_NODES_MAX }),
+  ask('jobs', { failing: true, limit: SHOWN }),
 ]);
 
 /** Creates the overview page. */
@@ -37,8 +39,8 @@ export function overview() {
   return {
     title: 'Overview',
     refresh: shown.refresh,
-    render: () => html`<h1 class="unseen">Overview</h1>${shown.render(([waits, holds, graph]) => html`
-      ${deadlocks(graph)}${nodes()}${plots.render()}${lists(waits, holds)}${lately.render()}`)}`,
+    render: () => html`<h1 class="unseen">Overview</h1>${shown.render(([waits, holds, graph, jobs]) => html`
+      ${deadlocks(graph)}${nodes()}${failingJobs(jobs)}${plots.render()}${lists(waits, holds)}${lately.render()}`)}`,
     stop() {
       shown.stop();
       plots.stop();

@@ -73,7 +73,7 @@ export function lockRow(item, index, about) {
     <td class="c-holder" data-label=${!holder ? nothing : item.holders > 1 ? counted(item.holders, 'holder') : 'Held by'}>${holder ? claim(holder, { more: item.isUncounted ? 'and perhaps more' : others(item.holders) }) : html`<span class="quiet">${vacancy(item)}</span>`}</td>
     <td class="c-time">${since(blocker?.since ?? item.longestHoldSince)}</td>
     <td class="c-waiter" data-label=${waiter ? `${count(item.waiters)} waiting` : nothing}>${waiter ? claim(waiter, { more: others(item.waiters) }) : nothing}</td>
-    <td class="c-time waits">${since(item.longestWaitSince)}</td>
+    <td class="c-time">${since(item.longestWaitSince)}</td>
     <td class="c-act">${!holder ? nothing : item.holders === 1 ? releaseButton(holder) : choose(name)}</td>
   </tr>`;
 }

@@ -1,6 +1,7 @@
 package io.flomd.cli;
 
 import io.flomd.cli.admin.ForgetCommand;
+import io.flomd.cli.admin.JobsCommand;
 import io.flomd.cli.admin.ReleaseCommand;
 import io.flomd.cli.admin.ShowCommand;
 import io.flomd.cli.options.Action;
@@ -147,6 +148,7 @@ public final class FlomCommand {
             case RELEASE -> new ReleaseCommand(http, line, output).run();
             case FORGET -> new ForgetCommand(http, line, output).run();
             case SHOW -> show(settings, http);
+            case JOBS -> new JobsCommand(http, settings, output, trace.seesWaits()).run();
             case CONSOLE -> {
                 output.out(http.consoleLink());
                 yield ExitStatus.OK;

@@ -109,11 +109,13 @@ final class ScheduledRun {
                     + SignalTable.shortName(interruption.signal()) + ", so the run counts as failed with status "
                     + status
                     + "; if it finishes its work despite the signal, add " + Options.TRUST_EXIT_STATUS;
+        } else if (status != 0) {
+            explanation = call.describeFailure(status);
         }
         return status;
     }
 
-    /** Says why the status is not the command's own, if it differs. */
+    /** Prints one line if the command has failed, because cron mails output and ignores the status. */
     void explainStatus() {
         if (explanation != null) {
             output.err(line(explanation));

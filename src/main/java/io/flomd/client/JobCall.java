@@ -297,6 +297,11 @@ public final class JobCall {
                         + period.span(first.run().boundary());
     }
 
+    /** Says that this caller's attempt has failed. */
+    public String describeFailure(int status) {
+        return subject() + "the run for " + first.run() + " failed with status " + status;
+    }
+
     private String describeRetry() {
         return describe() + "; the next attempt may begin in " + TimeWithUnit.of((retryInMillis + 999) / 1_000 * 1_000);
     }

@@ -28,7 +28,10 @@ public final class OncePer {
     private final @Nullable RunId named;
     private final int retries;
     private final long retryAfterMillis;
+
+    /** The overdue time that the user has stated, or 0. */
     private final long overdueMillis;
+
     private final @Nullable UtcOffsets zone;
 
     private OncePer(
@@ -56,7 +59,7 @@ public final class OncePer {
      */
     public static OncePer period(String period) {
         JobPeriod parsed = JobPeriod.parse(period);
-        return new OncePer(parsed, null, 0, 0, parsed.minutes() * MINUTE_MILLIS * 3 / 2, null);
+        return new OncePer(parsed, null, 0, 0, 0, null);
     }
 
     /**
@@ -102,7 +105,10 @@ public final class OncePer {
         return new OncePer(period, named, retries, millis, overdueMillis, zone).withRetries(count);
     }
 
-    /** Returns a copy whose job is overdue this long after its last success. The default is one and a half periods. */
+    /**
+     * Returns a copy whose job is overdue this long after its last success. The default is one and a half periods. The
+     * server keeps a stated time until a caller states another one, or has another length of period.
+     */
     public OncePer overdueAfter(Duration time) {
         long millis = Times.millis(time);
         if (time.isNegative() || millis < 1 || millis > JobMessage.MAX_OVERDUE_MILLIS) {
@@ -128,7 +134,8 @@ public final class OncePer {
         RunId run = named == null && period != null
                 ? new RunId(period.minutes(), period.boundaryOf(minuteOf(period, nowMillis)), "")
                 : Objects.requireNonNull(named);
-        return new JobMessage(JobMessage.Step.CHECK, job, period, run, caller, nowMillis, retries, overdueMillis, 0);
+        long overdue = overdueMillis == 0 && period != null ? period.overdueMillis() : overdueMillis;
+        return new JobMessage(JobMessage.Step.CHECK, job, period, run, caller, nowMillis, retries, overdue, 0);
     }
 
     /**
@@ -142,7 +149,7 @@ public final class OncePer {
         long start = period == null || named != null
                 ? 0
                 : millisOf(period, period.boundaryOf(minuteOf(period, nowMillis)) + period.shift());
-        return new JobMessage.Details(checksum.getValue(), start, retryAfterMillis);
+        return new JobMessage.Details(checksum.getValue(), start, retryAfterMillis, overdueMillis != 0);
     }
 
     /** Returns how long a call that begins at this time may wait; {@link Long#MAX_VALUE} for no limit. */

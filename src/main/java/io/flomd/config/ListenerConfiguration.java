@@ -251,21 +251,23 @@ class ListenerConfiguration {
                 && daemon.socketName().isEmpty();
         TableIdentity inMemory = new TableIdentity(
                 UUID.randomUUID().toString(), isTemporary ? TableIdentity.Kind.TEMPORARY : TableIdentity.Kind.SINGLE);
+        TableClaim claim = new TableClaim(
+                () -> named(cluster == null ? inMemory : cluster.table(), discovery.serviceName()),
+                server::address,
+                // The drain is looked up lazily, because Spring would otherwise stop the responder before the
+                // drain.
+                why -> drain.getObject().begin(why));
         DiscoveryResponder responder = new DiscoveryResponder(
                 settings,
                 () -> discoverableAddress(server, cluster),
-                new TableClaim(
-                        () -> named(cluster == null ? inMemory : cluster.table(), discovery.serviceName()),
-                        server::address,
-                        // The drain is looked up lazily, because Spring would otherwise stop the responder before the
-                        // drain.
-                        why -> drain.getObject().begin(why)),
+                claim,
                 source -> access.allows(new AccessRequest(AccessSubject.at(source), AccessAction.DISCOVER, null, null)),
                 new DiscoveryMeters(meters),
                 cause -> fatalErrors.onFatalError("discovery", cause));
         meters.gauge(
                 LockMeters.DISCOVERY_OTHER_TABLES,
                 () -> responder.status().otherTables().size());
+        meters.gauge(LockMeters.DISCOVERY_CONFLICTS, claim::conflicts);
         return responder;
     }
 

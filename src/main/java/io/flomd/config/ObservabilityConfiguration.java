@@ -6,6 +6,7 @@ import io.flomd.engine.LockEngine;
 import io.flomd.engine.SlewingClock;
 import io.flomd.observability.BoundedLogging;
 import io.flomd.observability.JobGauges;
+import io.flomd.observability.JobLog;
 import io.flomd.observability.LeaseEndMeters;
 import io.flomd.observability.LockMeters;
 import io.flomd.observability.LockServiceHealth;
@@ -35,7 +36,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
 @Configuration(proxyBeanMethods = false)
-@Import({LeaseEndMeters.class, LockTableMeters.class, StartReport.class})
+@Import({JobLog.class, LeaseEndMeters.class, LockTableMeters.class, StartReport.class})
 class ObservabilityConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(ObservabilityConfiguration.class);
     private static final String TRACER = "io.micrometer.tracing.Tracer";

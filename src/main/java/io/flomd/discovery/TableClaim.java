@@ -40,6 +40,7 @@ public final class TableClaim {
     private final Consumer<String> giveWay;
     private volatile Phase phase;
     private volatile List<String> otherTables = List.of();
+    private volatile long conflicts;
     private int quietRounds;
 
     /**
@@ -95,6 +96,18 @@ public final class TableClaim {
         return otherTables;
     }
 
+    /** Returns how many of the other servers a client could not tell from this one by a service name. */
+    public long conflicts() {
+        return conflicts;
+    }
+
+    private static boolean isOtherService(TableIdentity own, @Nullable TableIdentity other) {
+        return own.service() != null
+                && other != null
+                && other.service() != null
+                && !own.service().equalsIgnoreCase(other.service());
+    }
+
     /** Takes the answers to a query that was sent with this identity. */
     void onSurvey(TableIdentity own, List<Answer> answers) {
         List<Answer> others = answers.stream()
@@ -103,6 +116,12 @@ public final class TableClaim {
         List<Answer> servers =
                 others.stream().filter(answer -> !answer.is(Kind.CANDIDATE)).toList();
         if (isServing()) {
+            conflicts = servers.stream()
+                    .filter(answer -> !isOtherService(own, answer.table()))
+                    .map(Answer::server)
+                    .distinct()
+                    .limit(MAX_REPORTED)
+                    .count();
             report(servers.stream()
                     .map(Answer::server)
                     .distinct()

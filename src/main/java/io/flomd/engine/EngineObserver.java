@@ -1,5 +1,6 @@
 package io.flomd.engine;
 
+import io.flomd.table.model.EndedRun;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import java.util.List;
@@ -8,6 +9,9 @@ import java.util.List;
 @FunctionalInterface
 public interface EngineObserver {
     void onApplied(LockCommand command, List<LockEffect> effects);
+
+    /** Called after {@link #onApplied} with the attempts of scheduled jobs that the command has ended, usually none. */
+    default void onRunsEnded(List<EndedRun> runs) {}
 
     /**
      * Called when this process begins to serve the sessions of a cluster node.

@@ -1,5 +1,6 @@
 package io.flomd.engine;
 
+import io.flomd.table.model.EndedRun;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import java.util.List;
@@ -48,6 +49,13 @@ public final class EngineObservers implements EngineObserver {
             }
         }
         return effects;
+    }
+
+    @Override
+    public void onRunsEnded(List<EndedRun> runs) {
+        if (!runs.isEmpty()) {
+            notifyEach(observer -> observer.onRunsEnded(runs));
+        }
     }
 
     @Override

@@ -26,6 +26,20 @@ public enum LockMeters implements MeterDocumentation {
             GAUGE,
             "seconds",
             "Age of the oldest held lock, excluding kept locks, or 0 if there is none (sampled)"),
+    OLDEST_WORK(
+            "flom.holders.working.oldest",
+            GAUGE,
+            "seconds",
+            "Age of the oldest held lock, excluding kept locks and leaders, or 0 if there is none (sampled)"),
+    OLDEST_BLOCKED(
+            "flom.waiters.blocked.oldest",
+            GAUGE,
+            "seconds",
+            "Age of the oldest waiting request that neither awaits the outcome of its own run nor stands by for a leader, or 0 if there is none (sampled)"),
+    LONGEST_BLOCKED_QUEUE(
+            "flom.waiters.blocked.longest.line",
+            GAUGE,
+            "Length of the longest queue, excluding requests that await the outcome of their own run or stand by for a leader (sampled)"),
     JOBS("flom.jobs", GAUGE, "Scheduled jobs whose runs the lock table remembers"),
     JOB_LAST_SUCCESS(
             "flom.job.last.success",
@@ -116,6 +130,10 @@ public enum LockMeters implements MeterDocumentation {
             "flom.discovery.other.tables",
             GAUGE,
             "Servers that answer in this server's multicast group for another lock table, up to 8"),
+    DISCOVERY_CONFLICTS(
+            "flom.discovery.conflicts",
+            GAUGE,
+            "Servers for another lock table that no service name distinguishes from this server, up to 8"),
     HTTP_REFUSED(
             "flom.http.refused",
             COUNTER,

@@ -4,9 +4,9 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.TablePages;
 import io.flomd.resource.ResourceName;
+import io.flomd.table.model.LockPage;
 import io.flomd.table.model.LockView;
 import io.flomd.table.model.ViewQuery;
-import io.flomd.table.model.ViewQuery.Part;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,8 +45,7 @@ public final class TableScanGauges {
     private final Map<ResourceName, Counts> named = new HashMap<>();
     private final AtomicBoolean scanning = new AtomicBoolean();
     private volatile long validUntilNanos;
-    private volatile long longestQueue;
-    private volatile long oldestHoldMicros = Long.MAX_VALUE;
+    private volatile TableScan last = new TableScan();
 
     private record Counts(AtomicLong holders, AtomicLong waiters) {}
 
@@ -65,8 +64,11 @@ public final class TableScanGauges {
         this.worker = worker;
         this.nanoTime = nanoTime;
         this.validUntilNanos = nanoTime.getAsLong();
-        gauge(meters, LockMeters.LONGEST_QUEUE, () -> longestQueue);
-        gauge(meters, LockMeters.OLDEST_HOLDER, () -> LockTableGauges.secondsSince(oldestHoldMicros, clock));
+        gauge(meters, LockMeters.LONGEST_QUEUE, () -> last.longestQueue);
+        gauge(meters, LockMeters.LONGEST_BLOCKED_QUEUE, () -> last.longestBlockedQueue);
+        gauge(meters, LockMeters.OLDEST_HOLDER, () -> LockTableGauges.secondsSince(last.oldestHoldMicros, clock));
+        gauge(meters, LockMeters.OLDEST_WORK, () -> LockTableGauges.secondsSince(last.oldestWorkMicros, clock));
+        gauge(meters, LockMeters.OLDEST_BLOCKED, () -> LockTableGauges.secondsSince(last.oldestBlockedMicros, clock));
         for (ResourceName name : names) {
             Counts counts = new Counts(new AtomicLong(), new AtomicLong());
             named.put(name, counts);
@@ -113,29 +115,17 @@ public final class TableScanGauges {
     }
 
     private void scan() {
-        long oldest = Long.MAX_VALUE;
-        long longest = 0;
-        long queueLength = 0;
-        ResourceName last = null;
-        TablePages pages = new TablePages(engine, ViewQuery.all(PAGE).only(Part.RESOURCES));
-        while (pages.hasNext()) {
-            for (LockView.Resource resource : pages.next().view().resources()) {
-                for (LockView.Holder holder : resource.holders()) {
-                    // A kept lock has no client that could hang, and it becomes free by itself.
-                    if (!holder.session().isKept()) {
-                        oldest = Math.min(oldest, holder.sinceMicros());
-                    }
-                }
-                // A resource's waiters may span several pages, so keep adding to the queue length while the resource is
-                // the same.
-                queueLength = (resource.name().equals(last) ? queueLength : 0)
-                        + resource.waiters().size();
-                last = resource.name();
-                longest = Math.max(longest, queueLength);
-            }
+        TableScan scan = new TableScan();
+        ViewQuery next = ViewQuery.all(PAGE);
+        while (next != null) {
+            ViewQuery query = next;
+            next = query.next(engine.query(table -> {
+                LockPage page = table.view(query);
+                scan.add(page, table.jobs());
+                return page;
+            }));
         }
-        oldestHoldMicros = oldest;
-        longestQueue = longest;
+        last = scan;
         named.forEach(this::count);
     }
 

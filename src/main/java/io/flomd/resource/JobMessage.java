@@ -42,9 +42,10 @@ public record JobMessage(
      * @param program a checksum of the base name of the program that {@code flom} runs; 0 for other callers
      * @param periodStartMillis when the caller's period began; 0 for a named run
      * @param retryAfterMillis how long after the end of an attempt this caller may begin the next one
+     * @param statesOverdue whether the user has chosen the overdue time, which may equal the default
      */
-    public record Details(long program, long periodStartMillis, long retryAfterMillis) {
-        public static final Details NONE = new Details(0, 0, 0);
+    public record Details(long program, long periodStartMillis, long retryAfterMillis, boolean statesOverdue) {
+        public static final Details NONE = new Details(0, 0, 0, false);
 
         /** @throws IllegalArgumentException if the time between attempts is out of range */
         public Details {
@@ -52,15 +53,19 @@ public record JobMessage(
         }
 
         private String encode() {
-            return program + "," + periodStartMillis + "," + retryAfterMillis;
+            return program + "," + periodStartMillis + "," + retryAfterMillis + "," + (statesOverdue ? 1 : 0);
         }
 
         private static Details decode(String text) {
             String[] numbers = text.split(",", -1);
-            if (numbers.length != 3) {
-                throw new IllegalArgumentException("a job message needs 3 details or none, not " + numbers.length);
+            if (numbers.length != 4) {
+                throw new IllegalArgumentException("a job message needs 4 details or none, not " + numbers.length);
             }
-            return new Details(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), Long.parseLong(numbers[2]));
+            return new Details(
+                    Long.parseLong(numbers[0]),
+                    Long.parseLong(numbers[1]),
+                    Long.parseLong(numbers[2]),
+                    Long.parseLong(numbers[3]) != 0);
         }
     }
 
@@ -130,7 +135,8 @@ public record JobMessage(
     }
 
     public boolean isPlain() {
-        return details.program == 0 && details.periodStartMillis == 0 && details.retryAfterMillis == 0;
+        // The first call of a record's equals method would slow down the start of the flom command.
+        return details.encode().equals(Details.NONE.encode());
     }
 
     /**

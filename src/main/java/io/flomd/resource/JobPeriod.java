@@ -3,6 +3,7 @@ package io.flomd.resource;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
 import java.util.List;
 import java.util.Locale;
@@ -117,6 +118,11 @@ public record JobPeriod(int minutes, int shift) {
         return HOUR * Integer.parseInt("0" + parts[0]) + Integer.parseInt(parts[1]);
     }
 
+    /** Returns the overdue time of a job that states none: one and a half periods. */
+    public long overdueMillis() {
+        return minutes * 90_000L;
+    }
+
     /** Whether periods are counted in UTC, so that the repeated hour in autumn has its own. */
     public boolean isUtc() {
         return minutes <= HOUR;
@@ -137,6 +143,20 @@ public record JobPeriod(int minutes, int shift) {
     public long endOf(long time) {
         long boundary = boundaryOf(time);
         return boundary + shift + (minutes == MONTH ? (long) dateOf(boundary).lengthOfMonth() * DAY : minutes);
+    }
+
+    /** Returns the boundary that is this many periods after another one. */
+    public long boundaryAfter(long boundary, long periods) {
+        return minutes == MONTH
+                ? dateOf(boundary).plusMonths(periods).toEpochDay() * DAY
+                : boundary + periods * minutes;
+    }
+
+    /** Returns how many whole periods lie between a boundary and a time. */
+    public long countBetween(long boundary, long time) {
+        return minutes == MONTH
+                ? ChronoUnit.MONTHS.between(dateOf(boundary), dateOf(time))
+                : (time - boundary) / minutes;
     }
 
     /**

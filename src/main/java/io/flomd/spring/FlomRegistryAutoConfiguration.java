@@ -52,10 +52,6 @@ public class FlomRegistryAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @Conditional(HasRole.class)
     static class Leader {
-        /**
-         * Creates the leader election. Its lock registry interrupts the leader's thread if the lock is lost, so that
-         * the old leader stops before a new one takes over.
-         */
         @Bean
         @ConditionalOnMissingBean
         LockRegistryLeaderInitiator flomLeaderInitiator(
@@ -63,7 +59,7 @@ public class FlomRegistryAutoConfiguration {
             Candidate candidate = candidates.getIfAvailable(() -> new DefaultCandidate(
                     UUID.randomUUID().toString(), properties.leader().role()));
             return new LockRegistryLeaderInitiator(
-                    new PlainLockRegistry(clients.of("leader"), properties.registry(), true), candidate);
+                    new ElectionRegistry(clients.of("leader"), properties.registry()), candidate);
         }
     }
 

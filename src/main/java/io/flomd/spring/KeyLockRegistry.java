@@ -1,5 +1,6 @@
 package io.flomd.spring;
 
+import io.flomd.client.LockRequest;
 import io.flomd.client.ThreadHold;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.TextName;
@@ -44,6 +45,10 @@ abstract class KeyLockRegistry<L extends Lock> implements RenewableLockRegistry<
                     + (key == null ? "null" : "a " + key.getClass().getName()));
         }
         return TextName.path(List.of(PARENT, name, text));
+    }
+
+    LockRequest request(Object key) {
+        return LockRequest.of(resource(key)).ownedByThread();
     }
 
     /**

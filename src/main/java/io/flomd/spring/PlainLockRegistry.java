@@ -2,8 +2,8 @@ package io.flomd.spring;
 
 import java.util.concurrent.locks.Lock;
 
-/** Registry for leader election and for Spring Integration 6, which has no {@code DistributedLock}. */
-final class PlainLockRegistry extends KeyLockRegistry<Lock> {
+/** Registry for Spring Integration 6, which has no {@code DistributedLock}. */
+class PlainLockRegistry extends KeyLockRegistry<Lock> {
     PlainLockRegistry(ObservedClient client, String name, boolean interruptsOnLoss) {
         super(client, name, interruptsOnLoss);
     }

@@ -37,7 +37,7 @@ class RegistryLock implements Lock {
     RegistryLock(KeyLockRegistry<?> registry, Object key) {
         this.registry = registry;
         this.client = registry.client;
-        this.request = LockRequest.of(registry.resource(key)).ownedByThread();
+        this.request = registry.request(key);
         this.calls = new LockCalls(client.client, registry, request);
     }
 

@@ -5,6 +5,7 @@ import io.flomd.resource.RunId;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ final class JobRecords {
         out.writeLong(calls.lastMillis());
         writePeriod(calls.period(), out);
         out.writeLong(calls.overdueMillis());
+        if (level >= LockTable.LEVEL_7) {
+            out.writeBoolean(calls.isStated());
+        }
         out.writeInt(job.runs().size());
         job.runs().forEach(run -> writeRun(run, level, out));
         out.writeInt(job.dropped().size());
@@ -31,15 +35,19 @@ final class JobRecords {
     static JobHistory read(int level, SnapshotReader in) {
         return new JobHistory(
                 in.readName(),
-                new JobHistory.Calls(in.readLong(), in.readLong(), readPeriod(in), in.readLong()),
+                readCalls(level, in),
                 readList(in, reader -> readRun(level, reader)),
                 readList(in, JobRecords::readId),
                 in.readLong());
     }
 
-    /** Writes nothing if the place is null. */
-    static void writePlace(JobWaiters.@Nullable Place place, SnapshotWriter out) {
-        if (place != null) {
+    private static JobHistory.Calls readCalls(int level, SnapshotReader in) {
+        JobHistory.Calls calls = new JobHistory.Calls(in.readLong(), in.readLong(), readPeriod(in), in.readLong());
+        return level >= LockTable.LEVEL_7 ? calls.stated(in.readBoolean()) : calls;
+    }
+
+    static void writePlaces(Collection<JobWaiters.Place> places, SnapshotWriter out) {
+        for (JobWaiters.Place place : places) {
             out.writeByte(TableSnapshot.JOB_WAITER);
             out.writeName(place.job());
             writeId(place.run(), out);

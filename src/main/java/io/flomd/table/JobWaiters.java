@@ -5,23 +5,30 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each host one place to wait for a run, so that frequent callers do not pile up behind a job that hangs. A lease
- * has at most one place, so the limit of leases also bounds this class.
+ * keeps only its latest places, so the limit of leases also bounds this class.
  */
 final class JobWaiters {
+    /**
+     * How many places a lease has at most, from table level 7 on; before that, it has one. A caller without a place
+     * still waits, like any other request.
+     */
+    static final int MAX_PLACES_PER_LEASE = 32;
+
     private static final long PLACE_BYTES = 700;
 
     record Place(ResourceName job, RunId run, String host) {}
 
     private final LockTable table;
-    private final Map<SessionId, Place> byLease = new TreeMap<>();
+    private final Map<SessionId, List<Place>> byLease = new TreeMap<>();
     private final Set<Place> taken = new LinkedHashSet<>();
 
     JobWaiters(LockTable table) {
@@ -32,37 +39,49 @@ final class JobWaiters {
         return byLease.isEmpty();
     }
 
-    @Nullable
-    Place of(SessionId lease) {
-        return byLease.get(lease);
+    /** Returns the places of a lease, oldest first. */
+    List<Place> of(SessionId lease) {
+        return byLease.getOrDefault(lease, List.of());
     }
 
     boolean isTakenByOther(Session lease, JobMessage message) {
         Place place = new Place(message.job(), message.run(), hostOf(lease.info));
-        return taken.contains(place) && !place.equals(of(lease.id));
+        return taken.contains(place) && !of(lease.id).contains(place);
     }
 
     void add(Session lease, ResourceName job, RunId run) {
         Place place = new Place(job, run, hostOf(lease.info));
-        if (of(lease.id) == null && taken.add(place)) {
-            byLease.put(lease.id, place);
+        if (taken.add(place)) {
+            List<Place> places = byLease.computeIfAbsent(lease.id, id -> new ArrayList<>(1));
+            places.add(place);
             table.memory.add(bytesOf(place));
+            if (places.size() > MAX_PLACES_PER_LEASE) {
+                free(places.remove(0));
+            }
         }
     }
 
-    void onWaitEnded(SessionId lease, ResourceName name) {
-        Place place = of(lease);
-        if (place != null && place.job.equals(name)) {
-            remove(lease);
+    /** Removes the place that a lease has for this job. */
+    void remove(SessionId lease, ResourceName job) {
+        List<Place> places = of(lease);
+        for (int i = places.size() - 1; i >= 0; i--) {
+            if (places.get(i).job.equals(job)) {
+                free(places.remove(i));
+            }
+        }
+        if (places.isEmpty()) {
+            byLease.remove(lease);
         }
     }
 
-    void remove(SessionId lease) {
-        Place place = byLease.remove(lease);
-        if (place != null) {
-            taken.remove(place);
-            table.memory.add(-bytesOf(place));
-        }
+    void removeAll(SessionId lease) {
+        of(lease).forEach(this::free);
+        byLease.remove(lease);
+    }
+
+    private void free(Place place) {
+        taken.remove(place);
+        table.memory.add(-bytesOf(place));
     }
 
     private static long bytesOf(Place place) {

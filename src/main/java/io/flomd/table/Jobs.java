@@ -5,6 +5,7 @@ import io.flomd.resource.JobVerdict;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.Items;
+import io.flomd.table.model.EndedRun;
 import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
@@ -48,6 +49,7 @@ public final class Jobs {
     private final LockTable table;
     private final NavigableMap<ResourceName, JobHistory> byName = new TreeMap<>();
     private final Map<SessionId, Set<ResourceName>> runningByLease = new TreeMap<>();
+    private final List<EndedRun> justEnded = new ArrayList<>();
     private long bytes;
 
     Jobs(LockTable table) {
@@ -66,6 +68,23 @@ public final class Jobs {
         List<JobHistory> jobs = new ArrayList<>(byName.values());
         jobs.removeIf(job -> job.isExpired(nowMillis));
         return jobs;
+    }
+
+    /** Returns the attempts that received an outcome from the last command. They are not part of a snapshot. */
+    public List<EndedRun> justEnded() {
+        return justEnded.isEmpty() ? List.of() : List.copyOf(justEnded);
+    }
+
+    /** Whether a request waits only to learn the outcome of a run that is under way or has succeeded. */
+    public boolean awaitsOutcome(SessionId lease, List<ResourceName> requested) {
+        for (JobWaiters.Place place : waiters.of(lease)) {
+            JobHistory job = byName.get(place.job());
+            if (job != null && Items.any(requested, name -> place.job().isSameOrBelow(name))) {
+                JobRun last = job.lastAttempt(place.run());
+                return (last != null && last.isRunning()) || job.success(place.run()) != null;
+            }
+        }
+        return false;
     }
 
     /** Returns the answer to a message that the table has applied. It stays valid if other commands came in between. */
@@ -124,7 +143,11 @@ public final class Jobs {
         if (job == null || lease == null) {
             return;
         }
-        waiters.remove(lease.session.id);
+        if (table.state.level >= LockTable.LEVEL_7) {
+            waiters.remove(lease.session.id, message.job());
+        } else {
+            waiters.removeAll(lease.session.id);
+        }
         JobAnswer answer = answer(command.key(), message, nowMillis);
         if (mustWait(message, answer)) {
             waiters.add(lease.session, message.job(), message.run());
@@ -148,8 +171,8 @@ public final class Jobs {
                 return null;
             }
         }
-        JobHistory job =
-                (known == null ? JobHistory.empty(message.job(), nowMillis) : known).calledBy(message, nowMillis);
+        JobHistory job = (known == null ? JobHistory.empty(message.job(), nowMillis) : known)
+                .calledBy(message, nowMillis, table.state.level >= LockTable.LEVEL_7);
         put(job);
         return job;
     }
@@ -188,11 +211,12 @@ public final class Jobs {
         JobRun own = job == null ? null : ownAttempt(job, command.key(), message);
         if (job != null && own != null && (own.isRunning() || own.outcome() == Outcome.LOST)) {
             Outcome byStatus = message.status() == 0 ? Outcome.SUCCEEDED : Outcome.FAILED;
-            put(job.replacing(
+            end(
+                    job,
                     own,
                     message.step() == JobMessage.Step.CANCEL
                             ? own.ended(Outcome.NOT_STARTED, 0, command.wallMillis())
-                            : own.ended(byStatus, message.status(), command.wallMillis())));
+                            : own.ended(byStatus, message.status(), command.wallMillis()));
         }
     }
 
@@ -205,9 +229,9 @@ public final class Jobs {
             } else if (effect instanceof LockEffect.Kept kept) {
                 onLockEnded(kept.session(), kept.request());
             } else if (effect instanceof LockEffect.WaitEnded ended) {
-                waiters.onWaitEnded(ended.session(), ended.resource());
+                waiters.remove(ended.session(), ended.resource());
             } else if (effect instanceof LockEffect.SessionEnded ended) {
-                waiters.remove(ended.session());
+                waiters.removeAll(ended.session());
             }
         }
     }
@@ -218,9 +242,18 @@ public final class Jobs {
             JobRun run = Objects.requireNonNull(job.running());
             if (run.holder().request() == request) {
                 long elapsedMillis = (table.state.nowMicros - run.holder().sinceMicros()) / 1_000;
-                put(job.replacing(run, run.ended(Outcome.LOST, 0, run.startMillis() + elapsedMillis)));
+                end(job, run, run.ended(Outcome.LOST, 0, run.startMillis() + elapsedMillis));
             }
         }
+    }
+
+    private void end(JobHistory job, JobRun before, JobRun after) {
+        put(job.replacing(before, after));
+        justEnded.add(new EndedRun(job.name(), after));
+    }
+
+    void beforeCommand() {
+        justEnded.clear();
     }
 
     /** Removes a job, unless it is running. */

@@ -230,6 +230,7 @@ public final class LockTable {
     /** Applies a command and returns its effects in order. A duplicate or out-of-order command has no effect. */
     public List<LockEffect> apply(LockCommand command) {
         context.begin();
+        jobs.beforeCommand();
         long taken = acceptedCommands;
         command.accept(handler);
         runFollowUps();

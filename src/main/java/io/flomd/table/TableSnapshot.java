@@ -284,7 +284,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeLong(lease.order);
         out.writeLong(lease.deadlineMicros());
         lease.ended.write(out);
-        JobRecords.writePlace(table.jobs.waiters.of(lease.session.id), out);
+        JobRecords.writePlaces(table.jobs.waiters.of(lease.session.id), out);
         if (lease.connection.number() != 0) {
             out.writeByte(LEASE_ATTACHMENT);
             out.writeLong(lease.connection.number());

@@ -89,7 +89,7 @@ class CronDaemonIT {
         assertThat(awaitStatuses()).containsExactlyInAnyOrder("137", "93", "93");
         assertThat(lines("mail"))
                 .filteredOn(line -> line.contains("failed with status 137"))
-                .hasSize(2);
+                .hasSize(HOSTS);
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(alerts()).contains("FlomdJobFailed", "FlomdJobOverdue", "/minutely"));
 

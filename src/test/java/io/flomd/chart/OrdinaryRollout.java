@@ -36,6 +36,10 @@ record OrdinaryRollout(int pods, int drainScrapes) {
             flom_waiters_oldest_seconds 5
             flom_holders_oldest_seconds 300
             flom_waiters_longest_line 1
+            flom_waiters_blocked_oldest_seconds 5
+            flom_holders_working_oldest_seconds 300
+            flom_waiters_blocked_longest_line 1
+            flom_discovery_conflicts 0
             flom_job_failed{resource="/nightly"} 0
             flom_job_overdue{resource="/nightly"} 0
             flom_holds_lost_total 0

@@ -44,6 +44,16 @@ class RunbooksTest {
                 .contains("[" + name + "](" + name + ".md)");
     }
 
+    @ParameterizedTest
+    @MethodSource("alerts")
+    void everyRunbookHasCommandsForAHostAndForKubernetes(Rule alert) {
+        String[] parts = Chart.read(PAGES.resolve(alert.getAlert() + ".md")).split("In Kubernetes:", 2);
+        assertThat(parts[0])
+                .containsPattern("```sh\n(systemctl|journalctl|curl|flom|df) ")
+                .doesNotContain("kubectl");
+        assertThat(parts[1]).contains("kubectl");
+    }
+
     @Test
     void everyRunbookBelongsToAnAlert() throws IOException {
         try (Stream<Path> pages = Files.list(PAGES)) {

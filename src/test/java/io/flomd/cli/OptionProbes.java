@@ -203,6 +203,8 @@ final class OptionProbes {
                 seen -> seen.wire().contains("k".repeat(22)) && exits(1).test(seen));
         add(SHOW, "", Scene.FREE, http("GET /locks"));
         add(JSON, " --show", Scene.FREE, prints("{}"));
+        add(Options.JOBS, "", Scene.FREE, http("GET /api/v1/jobs"));
+        add(Options.FAILING, " --jobs", Scene.FREE, http("failing=true"));
         add(MINE, " --show", Scene.FREE, http("?process="));
         add(WATCH, " --show", Scene.FREE, prints("\u001b[H"));
         add(RELEASE, "=17 --reason=why", Scene.FREE, http("DELETE /api/v1/locks/17"));

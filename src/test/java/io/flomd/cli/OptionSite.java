@@ -102,8 +102,10 @@ final class OptionSite implements AutoCloseable {
         String request = exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body + "\n";
         requestsByToken.merge(exchange.getRequestHeaders().getFirst("Authorization"), request, String::concat);
         exchange.getResponseHeaders().set("Connection", "close");
-        exchange.sendResponseHeaders(200, 2);
-        exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
+        boolean isForJobList = exchange.getRequestURI().getPath().matches("/api/v1/(info|jobs)");
+        byte[] answer = (isForJobList ? "{\"ready\":true,\"items\":[]}" : "{}").getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(200, answer.length);
+        exchange.getResponseBody().write(answer);
         exchange.close();
     }
 

@@ -198,4 +198,16 @@ class ScheduledRunTest {
     void refusesOptionsThatCannotKeepThePromise(String options, String reason) {
         assertEnds(flom(options + " true"), 99, reason);
     }
+
+    @Test
+    void failedRunPrintsOneLineEvenIfQuietWhileAPlainCommandPrintsNone() {
+        job("true");
+        assertThat(flom("-r /nightly --run-id=second --quiet false"))
+                .isEqualTo(
+                        new CommandRun(1, "", "flom: resource '/nightly': the run for second failed with status 1\n"));
+        assertThat(flom("-r /nightly --run-id=third --quiet --hold=100ms sleep 60")
+                        .err())
+                .hasLineCount(1);
+        assertThat(flom("-r /nightly false")).isEqualTo(new CommandRun(1, "", ""));
+    }
 }

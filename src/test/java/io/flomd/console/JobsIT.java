@@ -3,6 +3,7 @@ package io.flomd.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import io.flomd.cli.CommandRun;
@@ -58,5 +59,27 @@ class JobsIT extends ConsoleFixture {
         button(page, "Forget the job").click();
         assertThat(row(page, "/jobs/backup")).isVisible();
         assertThat(row(page, "/jobs/invoices")).hasCount(0);
+        findsFailingJobsAmongThreeHundred(page);
+    }
+
+    private void findsFailingJobsAmongThreeHundred(Page page) throws IOException {
+        for (int shop = 1; shop <= 297; shop++) {
+            run("-r/shops/%03d/export --once-per=day --run-id=first %s".formatted(shop, shop % 50 != 0));
+        }
+        assertThat(page.locator("main")).containsText("100 of 300 jobs");
+        assertThat(page.locator("tbody tr").nth(6)).containsText("/shops/250/export");
+        assertThat(page.locator("tbody tr").nth(7)).containsText("/jobs/backup");
+        inspect(page, "many-jobs");
+        page.locator("#filters").getByLabel("Name").fill("shops/29");
+        page.keyboard().press("Enter");
+        assertThat(page.locator("tbody tr")).hasCount(8);
+
+        page.locator("nav").getByText("Overview").click();
+        Locator failing = page.getByLabel("Failed and overdue jobs");
+        assertThat(failing).containsText("/shops/050/export");
+        assertThat(failing).not().containsText("/jobs/backup");
+        inspect(page, "failing-jobs");
+        failing.getByText("Show all 7").click();
+        assertThat(page.locator("tbody tr")).hasCount(7);
     }
 }

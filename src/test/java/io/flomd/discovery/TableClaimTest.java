@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TableClaimTest {
     private static final InetSocketAddress LISTENER = InetSocketAddress.createUnresolved("host", 1);
@@ -107,5 +109,14 @@ class TableClaimTest {
         survey(node, claim("z", Kind.CLUSTER), claim("candidate", Kind.TEMPORARY));
         assertThat(node.otherTables()).isEmpty();
         assertThat(drains).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"live, test, 0", "live, LIVE, 1", "live, , 1", ", test, 1", ", , 1"})
+    void otherTableIsAConflictUnlessBothHaveDifferentServiceNames(String own, String other, long conflicts) {
+        TableClaim claim = new TableClaim(() -> new TableIdentity("a", Kind.SINGLE, own), () -> LISTENER, drains::add);
+        survey(claim, new TableClaim(() -> new TableIdentity("b", Kind.SINGLE, other), () -> LISTENER, drains::add));
+        assertThat(claim.otherTables()).hasSize(1);
+        assertThat(claim.conflicts()).isEqualTo(conflicts);
     }
 }

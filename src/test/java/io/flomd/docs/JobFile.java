@@ -15,7 +15,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  * Extracts the commands from a crontab, systemd unit, Kubernetes manifest or CI pipeline. Each becomes a shell command
  * with the arguments and environment that the real scheduler would provide.
  */
-final class JobFile {
+public final class JobFile {
     private static final Pattern CRONTAB_JOB = Pattern.compile("(?:[\\d*/,-]+\\s+){5}(?<command>\\S.*)");
     private static final Pattern CRONTAB_VARIABLE = Pattern.compile("(?<name>\\w+)\\s*=\\s*(?<value>.*)");
     private static final Pattern UNIT_WORD = Pattern.compile("'[^']*'|\"[^\"]*\"|\\S+");
@@ -25,7 +25,7 @@ final class JobFile {
     private JobFile() {}
 
     /** Returns the commands in file order, or an empty list if the file defines no job. */
-    static List<String> commands(String text) {
+    public static List<String> commands(String text) {
         if (text.lines().anyMatch(line -> line.startsWith(UNIT_START))) {
             return ofUnit(text);
         }

@@ -52,8 +52,16 @@ class RequestScriptTest {
             show-url help-all kill-mode replace give-back tls-check-host-name token-file service-name""";
 
     /** Options of scheduled jobs, which only the command offers, so no other interface can disagree with it. */
-    private static final List<String> JOB_OPTIONS =
-            List.of("once-per", "run-id", "retries", "retry-after", "trust-exit-status", "overdue-after", "forget");
+    private static final List<String> JOB_OPTIONS = List.of(
+            "once-per",
+            "run-id",
+            "retries",
+            "retry-after",
+            "trust-exit-status",
+            "overdue-after",
+            "forget",
+            "jobs",
+            "failing");
 
     /** Options of the flom command that are used by steps other than {@link Ask}. */
     private static final List<String> COMMAND_STEPS = List.of("extend", "release-key");

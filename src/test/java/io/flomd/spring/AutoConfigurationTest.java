@@ -9,6 +9,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.server.TestServer;
+import io.flomd.table.model.ViewQuery;
 import io.flomd.tls.TlsFiles;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
@@ -473,6 +474,14 @@ class AutoConfigurationTest {
                         LockRegistryLeaderInitiator initiator = context.getBean(LockRegistryLeaderInitiator.class);
                         await().atMost(Instance.LIMIT)
                                 .until(() -> initiator.getContext().isLeader());
+                        assertThat(server.engine
+                                        .view(ViewQuery.all(10))
+                                        .view()
+                                        .resources()
+                                        .get(0)
+                                        .holders())
+                                .extracting(holder -> holder.options().reason())
+                                .containsExactly("leader election");
                         assertThat(context.getBean(FlomLockRegistry.class)
                                         .obtain("reports")
                                         .tryLock())

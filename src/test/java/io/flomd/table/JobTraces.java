@@ -53,7 +53,7 @@ final class JobTraces {
         final @Nullable JobPeriod period = oneIn(12) ? null : new JobPeriod(oneIn(8) ? 1_440 : 60, 0);
         final RunId run = period == null ? RunId.named("r" + random.nextInt(2)) : someRun(period);
         final int retries = random.nextInt(3);
-        final long overdueMillis = random.nextInt(3) * 60L * MINUTE_MILLIS;
+        final long overdueMillis = random.nextInt(3) * (table.level() < LockTable.LEVEL_7 ? 60L : 90L) * MINUTE_MILLIS;
         final long keepMicros = oneIn(8) ? 3 * SECOND_MICROS : 0;
         final JobMessage.Details details = someDetails();
         int stage;
@@ -184,7 +184,7 @@ final class JobTraces {
                 1,
                 0,
                 0,
-                new JobMessage.Details(minutes, 0, MINUTE_MILLIS));
+                new JobMessage.Details(minutes, 0, MINUTE_MILLIS, false));
         add(new LeaseCommand.TellJob(holder.key, nowMicros, atMillis, begin));
         add(new LeaseCommand.TellJob(holder.key, nowMicros, atMillis, begin.next(Step.END, 0, status)));
     }
@@ -226,7 +226,7 @@ final class JobTraces {
         return table.level() < LockTable.LEVEL_7 || oneIn(4)
                 ? JobMessage.Details.NONE
                 : new JobMessage.Details(
-                        random.nextInt(3), wallMillis, oneIn(3) ? 20 * MINUTE_MILLIS + random.nextInt(2) : 0);
+                        random.nextInt(3), wallMillis, oneIn(3) ? 20 * MINUTE_MILLIS + random.nextInt(2) : 0, oneIn(8));
     }
 
     private RunId someRun(JobPeriod period) {

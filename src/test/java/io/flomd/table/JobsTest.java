@@ -12,6 +12,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.JobAnswer;
+import io.flomd.table.model.JobGap;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
 import io.flomd.table.model.JobRun.Outcome;
@@ -24,6 +25,8 @@ import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JobsTest {
     private static final ResourceName JOB = ResourceName.of("/nightly");
     private static final long MINUTE = 60_000;
+    private static final long HOUR = 60 * MINUTE;
     private static final long DAY = 86_400_000;
     private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 100);
 
@@ -57,6 +61,7 @@ class JobsTest {
         RunId run = new RunId(1440, now / DAY * 1440, "");
         JobPeriod period = JobPeriod.parse("day");
         Details details = Details.NONE;
+        long overdue = 2 * DAY;
         long skew;
         int retries;
 
@@ -69,19 +74,25 @@ class JobsTest {
         }
 
         JobMessage message(Step step, int status) {
-            return new JobMessage(step, name, period, run, 1, now + skew, retries, 2 * DAY, status, details);
+            return new JobMessage(step, name, period, run, 1, now + skew, retries, overdue, status, details);
         }
 
         Caller oncePer(String text, long program) {
             period = JobPeriod.parse(text);
             run = new RunId(period.minutes(), period.boundaryOf(now / MINUTE), "");
-            details = new Details(program, (run.boundary() + period.shift()) * MINUTE, 0);
+            details = new Details(program, (run.boundary() + period.shift()) * MINUTE, 0, false);
             return this;
         }
 
         Caller retryingAfter(long millis) {
             retries = 1;
-            details = new Details(0, 0, millis);
+            details = new Details(0, 0, millis, false);
+            return this;
+        }
+
+        Caller overdueAfter(long millis, boolean isStated) {
+            overdue = millis;
+            details = new Details(0, 0, 0, isStated);
             return this;
         }
 
@@ -280,7 +291,7 @@ class JobsTest {
         new Caller("east").oncePer("day", 1).run(Step.END, 0);
         Caller west = new Caller("west");
         now += 360 * MINUTE;
-        west.details = new Details(1, now, 0);
+        west.details = new Details(1, now, 0, false);
         assertThat(west.answer())
                 .extracting(JobAnswer::verdict, JobAnswer::warning)
                 .containsExactly(JobVerdict.SUCCEEDED, null);
@@ -375,5 +386,81 @@ class JobsTest {
         table = new LockTable(LockTable.LEVEL_5, LIMITS, TableZone.UTC, 1);
         new Caller("a").begin(LockMode.EX);
         assertThat(job()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateRetryPostponesTheDeadlineOnlyIfItIsStatedOrTheJobIsRunning(boolean isStated) {
+        long first = now;
+        new Caller("a").overdueAfter(36 * HOUR, isStated).run(Step.END, 1);
+        now += 13 * HOUR;
+        long success = now;
+        new Caller("a").retryingAfter(0).overdueAfter(36 * HOUR, false).run(Step.END, 0);
+        assertThat(job().dueMillis()).isEqualTo((isStated ? success : first) + 36 * HOUR);
+        now = first + DAY;
+        new Caller("a").overdueAfter(36 * HOUR, false).begin(LockMode.EX);
+        assertThat(job().dueMillis()).isEqualTo(success + 36 * HOUR);
+    }
+
+    @Test
+    void successOfAnOldRunDoesNotMakeTheJobOverdue() {
+        Caller repeat = new Caller("a").retryingAfter(0).overdueAfter(36 * HOUR, false);
+        new Caller("a").overdueAfter(36 * HOUR, false).run(Step.END, 1);
+        now += 3 * DAY;
+        new Caller("a").overdueAfter(36 * HOUR, false).run(Step.END, 0);
+        repeat.run(Step.END, 0);
+        assertThat(job().dueMillis()).isEqualTo(now + 36 * HOUR);
+    }
+
+    @Test
+    void statedOverdueTimeLastsUntilAnotherIsStated() {
+        new Caller("old").overdueAfter(75 * HOUR, false).run(Step.END, 0);
+        new Caller("old").overdueAfter(36 * HOUR, false).tell(Step.CHECK);
+        assertThat(job().dueMillis()).isEqualTo(now + 75 * HOUR);
+        new Caller("new").overdueAfter(36 * HOUR, true).tell(Step.CHECK);
+        assertThat(job().dueMillis()).isEqualTo(now + 36 * HOUR);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "day, 24, 35, ''",
+        "day, 24, 36, 2026-12-31 2026-12-31 1",
+        "day, 96, 0, 2026-12-30 2027-01-01 3",
+        "day, 24, -100, ''",
+        "15m, 1, 0, 2026-12-29T03:15Z 2026-12-29T03:45Z 3",
+        "week, 336, 0, 2027-W01 2027-W01 1",
+        "month, 1500, 0, 2027-01 2027-02 2"
+    })
+    void computesThePeriodsWithoutARun(String period, int hoursBetween, int hoursAfter, String expected) {
+        new Caller("a").oncePer(period, 0).run(Step.END, 1);
+        now += hoursBetween * HOUR;
+        new Caller("a").oncePer(period, 0).run(Step.END, 0);
+        assertThat(JobGap.of(job(), now + hoursAfter * HOUR).stream()
+                        .map(gap -> gap.first() + " " + gap.last() + " " + gap.periods())
+                        .collect(Collectors.joining(", ")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void leaseAwaitsAnOutcomeWhileItWaitsForOtherJobsUpToTheLimit() {
+        new Caller("a").begin(LockMode.EX);
+        Caller waiter = new Caller("b");
+        waiter.tell(Step.WAIT);
+        for (int others = 1; others <= JobWaiters.MAX_PLACES_PER_LEASE; others++) {
+            waiter.name = ResourceName.of("/other" + others);
+            waiter.tell(Step.WAIT);
+            assertThat(table.jobs().awaitsOutcome(waiter.key.session(), List.of(waiter.name)))
+                    .isFalse();
+            assertThat(table.jobs().awaitsOutcome(waiter.key.session(), List.of(JOB)))
+                    .isEqualTo(others < JobWaiters.MAX_PLACES_PER_LEASE);
+        }
+    }
+
+    @Test
+    void statedOverdueTimeEndsWhenTheLengthOfThePeriodChanges() {
+        new Caller("a").oncePer("month", 0).overdueAfter(32 * DAY, true).run(Step.END, 0);
+        new Caller("a").oncePer("day", 0).overdueAfter(36 * HOUR, false).run(Step.END, 0);
+        assertThat(job().dueMillis()).isEqualTo(now + 36 * HOUR);
+        assertThat(job().calls().isStated()).isFalse();
     }
 }

@@ -12,8 +12,12 @@ import io.flomd.web.ApiRoute;
 import io.flomd.web.ProblemType;
 import io.flomd.web.credential.Role;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -25,19 +29,46 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
             ApiParameter.number("limit", "Maximum number of jobs, 100 by default", 1, 500);
     private static final ApiParameter<Boolean> FAILING = ApiParameter.choice(
             "failing", "Only jobs that have failed or are overdue; if false, only the others", List.of(true, false));
-    private static final ApiParameter<ResourceName> CURSOR = new ApiParameter<>(
+    private static final ApiParameter<Position> CURSOR = new ApiParameter<>(
             "cursor",
             "Where the page begins",
             "the value of next in the previous page",
             false,
             ApiParameter.schema("string"),
-            ResourceName::ofBytesAsText);
+            Position::parse);
+    private static final ApiParameter<String> CONTAINS =
+            ApiParameter.text("contains", "Only names that contain this text");
+    private static final ApiParameter<String> SORT = ApiParameter.choice(
+            "sort",
+            "The order: by name (the default), or with failed and overdue jobs first",
+            List.of("name", "failing"));
+
+    /**
+     * The place of a job in a list. As a cursor, it is the name, with a prefix if the job is among those listed first.
+     */
+    private record Position(boolean isFirst, ResourceName name) {
+        static final Comparator<Position> ORDER =
+                Comparator.comparing(Position::isFirst).reversed().thenComparing(Position::name);
+
+        /** No resource name begins with this character. */
+        private static final String FIRST = "!";
+
+        static @Nullable Position parse(String cursor) {
+            boolean isFirst = cursor.startsWith(FIRST);
+            ResourceName name = ResourceName.ofBytesAsText(isFirst ? cursor.substring(FIRST.length()) : cursor);
+            return name == null ? null : new Position(isFirst, name);
+        }
+
+        String cursor() {
+            return (isFirst ? FIRST : "") + name.bytesAsText();
+        }
+    }
 
     List<ApiRoute> routes() {
         return List.of(
-                ApiRoute.get("/jobs", "listJobs", "Scheduled jobs with their recent runs, by name")
+                ApiRoute.get("/jobs", "listJobs", "Scheduled jobs with their recent runs")
                         .role(Role.READER)
-                        .takes(FAILING, CURSOR, LIMIT)
+                        .takes(FAILING, CONTAINS, SORT, CURSOR, LIMIT)
                         .answers(JobModel.JobPage.class, this::list),
                 ApiRoute.get("/jobs/{name}", "getJob", "A scheduled job with its recent runs")
                         .problems(ProblemType.NO_SUCH_JOB)
@@ -57,17 +88,26 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     private JobModel.JobPage list(ApiRequest request) {
         long now = clock.wallMillis();
         int limit = request.find(LIMIT).orElse(DEFAULT_LIMIT).intValue();
-        Optional<ResourceName> from = request.find(CURSOR);
         Optional<Boolean> failing = request.find(FAILING);
-        List<JobHistory> jobs = engine.query(table -> table.jobs().list(now)).stream()
-                .filter(job -> from.isEmpty() || job.name().compareTo(from.get()) >= 0)
-                .filter(job -> failing.isEmpty() || failing.get() == (job.hasFailed(now) || job.isOverdue(now)))
-                .limit(limit + 1L)
-                .toList();
+        String part = request.find(CONTAINS).orElse("");
+        boolean failingFirst = request.find(SORT).orElse("name").equals("failing");
+        NavigableMap<Position, JobHistory> jobs = new TreeMap<>(Position.ORDER);
+        for (JobHistory job : engine.query(table -> table.jobs().list(now))) {
+            boolean isFailing = job.hasFailed(now) || job.isOverdue(now);
+            if (failing.orElse(isFailing) == isFailing && job.name().text().contains(part)) {
+                jobs.put(new Position(failingFirst && isFailing, job.name()), job);
+            }
+        }
+        Map<Position, JobHistory> rest = request.find(CURSOR).map(jobs::tailMap).orElse(jobs);
         return new JobModel.JobPage(
                 engine.leasesOutliveServer(),
-                jobs.stream().limit(limit).map(this::model).toList(),
-                jobs.size() > limit ? jobs.get(limit).name().bytesAsText() : null);
+                rest.values().stream().limit(limit).map(this::model).toList(),
+                rest.keySet().stream()
+                        .skip(limit)
+                        .findFirst()
+                        .map(Position::cursor)
+                        .orElse(null),
+                jobs.size());
     }
 
     private Mono<JobModel.Job> forget(ApiRequest request) {

@@ -1,6 +1,7 @@
 package io.flomd.admin.api;
 
 import io.flomd.resource.JobPeriod;
+import io.flomd.table.model.JobGap;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
 import io.flomd.web.ApiJson;
@@ -14,13 +15,17 @@ final class JobModel {
     /**
      * @param persistent whether the records survive a restart of the server
      * @param next the cursor of the next page, or null
+     * @param total how many jobs match the filters, on all pages
      */
     record JobPage(
-            boolean persistent, List<Job> items, @Nullable String next) {}
+            boolean persistent, List<Job> items, @Nullable String next, int total) {}
 
     /**
      * @param state {@code failed}, {@code overdue}, {@code running}, {@code ok} or {@code new}; the first that applies
      * @param runs newest first
+     * @param gaps the periods without a run, newest first
+     * @param failureIndex the index in {@code runs} of the attempt because of which the state is {@code failed}
+     * @param overdueAfterMillis the overdue time, if a caller has stated it
      */
     record Job(
             String name,
@@ -29,7 +34,13 @@ final class JobModel {
             boolean persistent,
             @Nullable String lastSuccess,
             @Nullable String overdueAt,
-            List<Run> runs) {}
+            List<Run> runs,
+            List<PeriodGap> gaps,
+            @Nullable Integer failureIndex,
+            @Nullable Long overdueAfterMillis) {}
+
+    /** @param after the ID of the run that precedes these periods */
+    record PeriodGap(String after, String first, String last, long periods) {}
 
     /** @param id the period, or the name that the caller gave the run */
     record Run(
@@ -44,6 +55,7 @@ final class JobModel {
 
     static Job of(JobHistory job, boolean persistent, long nowMillis) {
         JobPeriod period = job.calls().period();
+        JobRun failure = job.failure(nowMillis);
         return new Job(
                 job.name().text(),
                 period == null ? null : period.toString(),
@@ -51,7 +63,15 @@ final class JobModel {
                 persistent,
                 job.successMillis() == 0 ? null : time(job.successMillis()),
                 job.dueMillis() == Long.MAX_VALUE ? null : time(job.dueMillis()),
-                job.runs().stream().map(run -> of(run, nowMillis)).toList());
+                job.runs().stream().map(run -> of(run, nowMillis)).toList(),
+                JobGap.of(job, nowMillis).stream().map(JobModel::of).toList(),
+                failure == null ? null : job.runs().indexOf(failure),
+                job.calls().isStated() ? job.calls().overdueMillis() : null);
+    }
+
+    private static PeriodGap of(JobGap gap) {
+        return new PeriodGap(
+                gap.after().toString(), gap.first().toString(), gap.last().toString(), gap.periods());
     }
 
     private static Run of(JobRun run, long nowMillis) {

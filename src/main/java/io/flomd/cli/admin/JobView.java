@@ -7,10 +7,13 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.json.JsonObject;
 import io.flomd.json.JsonReader;
 import io.flomd.text.EscapedText;
+import io.flomd.text.TimeWithUnit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,7 @@ record JobView(String json, JsonObject job) {
             new Column("START", Fit.FIXED),
             new Column("TIME", Fit.FIXED),
             new Column("CLIENT", Fit.CUT_END));
-    private static final int PIPE_WIDTH = 1_000;
+    static final int PIPE_WIDTH = 1_000;
 
     /** Returns null if the service knows no such job, or is too old to know any. */
     static @Nullable JobView find(ServiceHttp http, String name) throws CommandFailure {
@@ -49,17 +52,29 @@ record JobView(String json, JsonObject job) {
         List<String> lines = new ArrayList<>();
         lines.add(EscapedText.of("Job " + job.text("name") + ", once per "
                 + (job.text("period").isEmpty() ? "run ID" : job.text("period")) + ": " + job.text("state")));
+        long stated = job.number("overdueAfterMillis");
         lines.add("Last success: " + time(job.text("lastSuccess")) + ". Overdue after: " + time(job.text("overdueAt"))
-                + ".");
+                + (stated == 0 ? "." : " (--overdue-after=" + TimeWithUnit.of(stated) + ")."));
         if (job.members().get("persistent") instanceof Boolean persistent && !persistent) {
             lines.add("The server keeps these records in memory, and loses them when it restarts.");
         }
         TextTable table = new TextTable(COLUMNS);
+        Map<String, JsonObject> gaps = new HashMap<>();
+        job.objects("gaps").forEach(gap -> gaps.put(gap.text("after"), gap));
         for (JsonObject run : job.objects("runs")) {
+            JsonObject gap = gaps.remove(run.text("id"));
+            if (gap != null) {
+                long more = gap.number("periods") - 1;
+                table.add(List.of(
+                        EscapedText.of(gap.text("first")) + (more > 0 ? " and " + more + " more" : ""),
+                        "no run",
+                        "",
+                        "",
+                        ""));
+            }
             table.add(List.of(
-                    EscapedText.of(run.text("id")) + (run.number("attempt") > 1 ? " #" + run.number("attempt") : ""),
-                    EscapedText.of(run.text("outcome"))
-                            + (run.number("status") == 0 ? "" : " (" + run.number("status") + ")"),
+                    id(run),
+                    outcome(run),
                     time(run.text("start")),
                     TerminalViews.brief(Duration.ofMillis(run.number("durationMillis"))),
                     EscapedText.of(run.text("holder"))));
@@ -68,7 +83,16 @@ record JobView(String json, JsonObject job) {
         return lines;
     }
 
-    private static String time(String iso) {
+    static String id(JsonObject run) {
+        return EscapedText.of(run.text("id")) + (run.number("attempt") > 1 ? " #" + run.number("attempt") : "");
+    }
+
+    static String outcome(JsonObject run) {
+        return EscapedText.of(run.text("outcome"))
+                + (run.number("status") == 0 ? "" : " (" + run.number("status") + ")");
+    }
+
+    static String time(String iso) {
         return iso.isEmpty() ? "never" : EscapedText.of(iso.replaceFirst("[.][0-9]+", ""));
     }
 }

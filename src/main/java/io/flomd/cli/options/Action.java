@@ -13,6 +13,7 @@ public enum Action {
     RELEASE,
     FORGET,
     SHOW,
+    JOBS,
     CONSOLE,
     QUIESCE_EXIT,
     IMMEDIATE_EXIT,

@@ -112,7 +112,12 @@ public final class OptionRules {
      * shutting the server down, or expects it to restrict what is locked, revoked or reported.
      */
     private static boolean isHarmless(Option option, Action action) {
+        if (option == Options.FAILING) {
+            // A check that ignored it would always succeed.
+            return false;
+        }
         return switch (action) {
+            case JOBS -> option != Options.RESOURCE_NAME && option != Options.MINE;
             case QUIESCE_EXIT, IMMEDIATE_EXIT -> option != Options.RESOURCE_NAME && option != Options.LOCK_MODE;
             case RELEASE -> option != Options.MINE && option != Options.ELEMENT;
             case FORGET -> option != Options.MINE && option.group != OptionGroup.JOB;
@@ -127,8 +132,13 @@ public final class OptionRules {
                     + selectorOf(given.option().actions.get(0));
         }
         String advice = adviceOnShutdown(selector);
-        if (given.option() == Options.RESOURCE_NAME && action(selector) == Action.SHOW) {
+        if (given.option() == Options.RESOURCE_NAME
+                && (action(selector) == Action.SHOW || action(selector) == Action.JOBS)) {
             advice = "; use --show " + EscapedText.of(String.valueOf(given.value()));
+        } else if (given.option() == Options.FAILING) {
+            advice = "; use --jobs --failing";
+        } else if (given.option() == Options.RESOURCE_TIMEOUT && action(selector) == Action.JOBS) {
+            advice = "; --reconnect-timeout limits the wait for a server";
         } else if (given.option() == Options.HOLD && action(selector) == Action.TAKE) {
             advice = "; --take=TIME limits how long the lock is held";
         }

@@ -127,7 +127,8 @@ public final class OptionValues extends SettingValues {
             String needed = switch (exitCase) {
                 case NO_SERVER -> "";
                 case BUSY, REPLACED -> settings.action.acquiresLock() ? "" : "a command or --take";
-                case FAILED -> hasAny(OF_JOBS) ? "" : "--once-per or --run-id";
+                case FAILED ->
+                    hasAny(OF_JOBS) || line.has(Options.FAILING) ? "" : "--once-per or --run-id, or with --failing";
                 case LOST -> settings.action == Action.RUN ? "" : "a command";
                 case HELD, KEPT, FREE ->
                     settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";

@@ -75,6 +75,7 @@ public final class Options {
                             Action.RELEASE,
                             Action.FORGET,
                             Action.SHOW,
+                            Action.JOBS,
                             Action.CONSOLE,
                             Action.QUIESCE_EXIT,
                             Action.IMMEDIATE_EXIT)
@@ -83,6 +84,7 @@ public final class Options {
                             "Set the exit status for an outcome: busy, no-server, lost, replaced, failed, held, kept or free."));
     public static final Option.YesNo PROGRESS = add(
             own(OptionGroup.WAIT, "progress")
+                    .usedBy(Action.RUN, Action.TAKE, Action.JOBS)
                     .yesNo(
                             "While waiting, show who holds the lock. Enabled by default on a terminal, or if the environment variable CI is set."));
     public static final Option.Int PRIORITY = add(own(OptionGroup.WAIT, "priority")
@@ -161,9 +163,14 @@ public final class Options {
             .syntax(Syntax.OPTIONAL)
             .selects(Action.SHOW)
             .text(Argument.NAME, "List holders, waiters and a job's recent runs."));
+    public static final Option.Flag JOBS =
+            add(own(OptionGroup.OPERATE, "jobs").selects(Action.JOBS).flag("List the scheduled jobs."));
+    public static final Option.Flag FAILING = add(own(OptionGroup.OPERATE, "failing")
+            .usedBy(Action.JOBS)
+            .flag("List only failed and overdue jobs, and exit with status 93 if there are any."));
     public static final Option.Flag JSON = add(own(OptionGroup.OPERATE, "json")
-            .usedBy(Action.SHOW, Action.RELEASE)
-            .flag("Print the result of --show or --release as JSON."));
+            .usedBy(Action.SHOW, Action.JOBS, Action.RELEASE)
+            .flag("Print the result of --show, --jobs or --release as JSON."));
     public static final Option.Flag MINE =
             add(own(OptionGroup.OPERATE, "mine").usedBy(Action.SHOW).flag("List only this user's locks on this host."));
     public static final Option.Flag WATCH =

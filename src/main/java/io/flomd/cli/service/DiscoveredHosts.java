@@ -1,5 +1,6 @@
 package io.flomd.cli.service;
 
+import io.flomd.cli.options.Action;
 import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitCase;
@@ -18,7 +19,7 @@ import java.util.List;
 record DiscoveredHosts(CommandSettings settings, Output output) {
     /**
      * Returns the hosts that answer in the group. If none does and no service name is set, it warns and returns this
-     * host, whose server may not be ready.
+     * host, whose server may not be ready. It does not do so for {@code --jobs}, which waits for the server instead.
      *
      * @param hasToken whether the user has given a token. Anyone can answer a query, so no other host may then be asked
      */
@@ -29,7 +30,7 @@ record DiscoveredHosts(CommandSettings settings, Output output) {
                 .filter(host -> host.matches("[\\w.:%-]+"))
                 .distinct()
                 .toList();
-        if (hosts.isEmpty() && settings.serviceName != null) {
+        if (hosts.isEmpty() && (settings.serviceName != null || settings.action == Action.JOBS)) {
             throw CommandFailure.error("flom: no server answered discovery queries at "
                             + Discovery.describe(target, settings.serviceName))
                     .asNoServer(settings.status(ExitCase.NO_SERVER));

@@ -144,6 +144,11 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
         return ask("GET", jobPath(name), JSON, false);
     }
 
+    /** Requests JSON from one of the {@link #services}. */
+    Answer get(ServiceUrl service, String path) throws CommandFailure {
+        return ask(List.of(service), "GET", path, JSON, false);
+    }
+
     public static String jobPath(String name) {
         return "/api/v1/jobs/" + HttpCall.encode(name);
     }
@@ -171,27 +176,34 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
         return operator.service() + "/#token=" + HttpCall.encode(String.valueOf(operator.token()));
     }
 
+    private Answer ask(String method, String path, String type, boolean asOperator) throws CommandFailure {
+        return ask(services(), method, path, type, asOperator);
+    }
+
     /**
      * Sends the request. The token file is the last resort, because it usually has a client's token, which allows less
      * than FLOM_TOKEN, the local operator token, or even a local request without a token.
      */
-    private Answer ask(String method, String path, String type, boolean asOperator) throws CommandFailure {
+    private Answer ask(List<ServiceUrl> addresses, String method, String path, String type, boolean asOperator)
+            throws CommandFailure {
         String given = checked(settings.token, "the value of " + SettingsReader.TOKEN_VARIABLE);
         String file = settings.tokenFile;
-        Answer answer = ask(services(), method, path, type, given, asOperator || file != null);
+        Answer answer = ask(addresses, method, path, type, given, asOperator || file != null);
         boolean needsToken = answer.isRefused() || (asOperator && method.equals("GET"));
         if (file == null || answer.token() != null || !needsToken) {
             return answer;
         }
-        return ask(securedServices(), method, path, type, tokenIn(file), false);
+        return ask(secured(addresses), method, path, type, tokenIn(file), false);
     }
 
     /** Returns the addresses to which the token file may be sent. Only the command line can ask for plain text. */
-    private List<ServiceUrl> securedServices() throws CommandFailure {
+    private List<ServiceUrl> secured(List<ServiceUrl> addresses) throws CommandFailure {
+        List<ServiceUrl> trusted = services(true);
+        List<ServiceUrl> asked = trusted.containsAll(addresses) ? addresses : trusted;
         if (namedUrl() != null && settings.line.has(Options.TOKEN_FILE)) {
-            return services(true);
+            return asked;
         }
-        return services(true).stream()
+        return asked.stream()
                 .map(service -> new ServiceUrl(service.text().replaceFirst("^http:", "https:")))
                 .toList();
     }

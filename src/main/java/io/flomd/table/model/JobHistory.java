@@ -31,21 +31,51 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
      * When the job was called, and what its latest callers have said about it.
      *
      * @param overdueMillis how long after a success the job is overdue; 0 for never
+     * @param isStated whether a user has chosen the overdue time
      */
     public record Calls(
-            long firstMillis, long lastMillis, @Nullable JobPeriod period, long overdueMillis) {}
+            long firstMillis, long lastMillis, @Nullable JobPeriod period, long overdueMillis, boolean isStated) {
+        /**
+         * Creates the record of table level 6, at which every overdue time but the period's default counts as stated.
+         */
+        public Calls(long firstMillis, long lastMillis, @Nullable JobPeriod period, long overdueMillis) {
+            this(firstMillis, lastMillis, period, overdueMillis, differsFromDefault(overdueMillis, period));
+        }
+
+        public Calls stated(boolean stated) {
+            return new Calls(firstMillis, lastMillis, period, overdueMillis, stated);
+        }
+    }
+
+    private static boolean differsFromDefault(long overdueMillis, @Nullable JobPeriod period) {
+        return overdueMillis != 0 && (period == null || overdueMillis != period.overdueMillis());
+    }
 
     public static JobHistory empty(ResourceName name, long nowMillis) {
         return new JobHistory(name, new Calls(nowMillis, nowMillis, null, 0), List.of(), List.of(), 0);
     }
 
-    public JobHistory calledBy(JobMessage message, long nowMillis) {
+    /**
+     * Notes a call.
+     *
+     * @param keepsStated whether a stated overdue time outlasts calls that state none, as it does from table level 7 on
+     */
+    public JobHistory calledBy(JobMessage message, long nowMillis, boolean keepsStated) {
+        boolean states =
+                message.details().statesOverdue() || differsFromDefault(message.overdueMillis(), message.period());
+        // A time that was stated for a monthly job would hide weeks of missed runs after a change to daily ones.
+        boolean wasStated = calls.isStated
+                && (message.period() == null
+                        || calls.period == null
+                        || message.period().minutes() == calls.period.minutes());
+        boolean keepsTime = message.overdueMillis() == 0 || (keepsStated && wasStated && !states);
         Calls next = new Calls(
                 calls.firstMillis,
                 nowMillis,
                 message.period() == null ? calls.period : message.period(),
-                message.overdueMillis() == 0 ? calls.overdueMillis : message.overdueMillis());
-        return new JobHistory(name, next, runs, dropped, successMillis);
+                keepsTime ? calls.overdueMillis : message.overdueMillis());
+        return new JobHistory(
+                name, keepsStated ? next.stated(states || wasStated) : next, runs, dropped, successMillis);
     }
 
     /** Adds an attempt, and drops an old one at the limit. */
@@ -152,8 +182,13 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
      * name, this applies to each length of period.
      */
     public boolean hasFailed(long nowMillis) {
+        return failure(nowMillis) != null;
+    }
+
+    /** Returns the attempt because of which the job {@linkplain #hasFailed has failed}, or null. */
+    public @Nullable JobRun failure(long nowMillis) {
         JobRun last = lastEnded();
-        return latest(run -> isUnresolved(run) && (run.equals(last) || isCurrent(run, nowMillis))) != null;
+        return latest(run -> isUnresolved(run) && (run.equals(last) || isCurrent(run, nowMillis)));
     }
 
     private boolean isUnresolved(JobRun run) {
@@ -163,11 +198,38 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
                 && (running == null || !running.id().equals(run.id()));
     }
 
-    /** Returns when the job is overdue unless it succeeds first; {@link Long#MAX_VALUE} for never. */
+    /**
+     * Returns when the job is overdue unless it succeeds first; {@link Long#MAX_VALUE} for never. The overdue time
+     * counts from the last success. If it is not stated and the job is not running, it counts from the first attempt of
+     * that run, so that a late retry cannot hide a missed period.
+     */
     public long dueMillis() {
-        return calls.overdueMillis == 0
-                ? Long.MAX_VALUE
-                : (successMillis == 0 ? calls.firstMillis : successMillis) + calls.overdueMillis;
+        if (calls.overdueMillis == 0) {
+            return Long.MAX_VALUE;
+        }
+        long since = successMillis == 0 ? calls.firstMillis : successMillis;
+        long begun = calls.isStated || running() != null ? 0 : lastSuccessfulStartMillis();
+        return (begun == 0 ? since : Math.min(since, begun)) + calls.overdueMillis;
+    }
+
+    /** Returns the latest time at which a run began that has since succeeded, or 0 if none is remembered. */
+    private long lastSuccessfulStartMillis() {
+        long latest = 0;
+        for (JobRun run : runs) {
+            if (run.outcome() == JobRun.Outcome.SUCCEEDED) {
+                latest = Math.max(latest, firstStartMillis(run.id()));
+            }
+        }
+        return latest;
+    }
+
+    /** Returns when the oldest remembered attempt at this run began, or 0 if there is none. */
+    long firstStartMillis(RunId id) {
+        long first = 0;
+        for (JobRun run : runs) {
+            first = run.id().equals(id) ? run.startMillis() : first;
+        }
+        return first;
     }
 
     public boolean isOverdue(long nowMillis) {

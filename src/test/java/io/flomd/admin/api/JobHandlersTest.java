@@ -10,6 +10,8 @@ import io.flomd.client.OncePer;
 import io.flomd.client.ServerAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -82,5 +84,40 @@ class JobHandlersTest {
                             .isEqualTo(409));
         }
         assertThat(get("/a").path("state").asString()).isEqualTo("ok");
+    }
+
+    @Test
+    void listsFailingJobsFirstOnAllPagesAndFiltersByName() {
+        run("xa", "true");
+        run("xb", "false");
+        run("xc", "false");
+        run("y", "false");
+        List<String> names = new ArrayList<>();
+        String cursor = "";
+        do {
+            JsonNode page = get("?sort=failing&contains=x&limit=1" + cursor);
+            assertThat(page.path("total").asInt()).isEqualTo(3);
+            names.addAll(page.findValuesAsString("name"));
+            cursor = page.has("next") ? "&cursor=" + page.path("next").asString() : "";
+        } while (!cursor.isEmpty());
+        assertThat(names).containsExactly("xb", "xc", "xa");
+    }
+
+    @Test
+    void commandListsJobsAndItsCheckIsSilentUntilOneFails() {
+        run("/good", "true");
+        assertThat(operator("--jobs", "--failing")).isEqualTo(new CommandRun(0, "", ""));
+        run("/bad", "false");
+        CommandRun check = operator("--jobs", "--failing");
+        assertThat(check.out())
+                .containsPattern("/bad +failed +never +first +failed [(]1[)] +day")
+                .hasLineCount(2);
+        assertThat(check.exitStatus()).isEqualTo(93);
+        assertThat(operator("--jobs", "--failing", "--status=failed=2")).isEqualTo(new CommandRun(2, check.out(), ""));
+        assertThat(operator("--jobs").exitStatus()).isZero();
+        assertThat(JsonMapper.shared()
+                        .readTree(operator("--jobs", "--json").out())
+                        .path("items"))
+                .isEqualTo(get("").path("items"));
     }
 }
