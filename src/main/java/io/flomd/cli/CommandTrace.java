@@ -133,6 +133,13 @@ final class CommandTrace extends ServerContact {
     }
 
     @Override
+    public void onWaitingForServer(String message) {
+        if (progress && output.claimOutageNotice()) {
+            output.startErr("flom: " + EscapedText.of(message));
+        }
+    }
+
+    @Override
     public void onWaiting(LockRequest request, @Nullable String holder, int position) {
         String line = "flom: resource '" + request.resource() + "': waiting"
                 + (holder == null ? "" : " for " + EscapedText.of(holder))

@@ -32,7 +32,6 @@ final class ScheduledRun {
     private final Output output;
     private final boolean showsProgress;
     private final JobCall call;
-    private boolean hasShownOutage;
     private @Nullable String explanation;
 
     ScheduledRun(
@@ -51,7 +50,7 @@ final class ScheduledRun {
                     client,
                     requester.request(),
                     Objects.requireNonNull(settings.once),
-                    this::onOutage,
+                    outage -> {},
                     new JobCaller(FlomCommand.programOf(settings.line.words()), zone, this::showProgress));
         } catch (IllegalArgumentException e) {
             throw CommandFailure.error(line(e.getMessage()));
@@ -140,13 +139,6 @@ final class ScheduledRun {
     /** Stops waiting for a server to store the outcome. Any thread may call this. */
     void stopWaiting() {
         call.stopWaiting();
-    }
-
-    private void onOutage(FlomException why) {
-        if (showsProgress && !hasShownOutage) {
-            hasShownOutage = true;
-            output.err(line(why.getMessage() + "; waiting for a server"));
-        }
     }
 
     private void showProgress(@Nullable String message) {

@@ -49,7 +49,9 @@ record Call(
      */
     Patience patience(ClientSettings settings, Duration limit) {
         Patience.Limits limits = serverWait == null ? Patience.Limits.ofOneRound(limit) : serverWait.limits;
-        return new Patience(limits, null, settings, startNanos, startNanos);
+        Patience patience = new Patience(limits, null, settings, startNanos, startNanos);
+        patience.finishesWork = serverWait != null && serverWait.finishesWork;
+        return patience;
     }
 
     void onOutage(FlomException why) {

@@ -45,7 +45,9 @@ public record ClientSettings(
         Duration tryTimeout,
         boolean crashDetection,
         @Nullable ClientToken clientToken,
-        @Nullable String serviceName) {
+        @Nullable String serviceName,
+        int maxOutageWaiters) {
+    private static final int MAX_OUTAGE_WAITERS = 3;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
     /** This outlasts the default grace time of a restarting server. */
@@ -91,12 +93,67 @@ public record ClientSettings(
         if (lease != null) {
             Times.atLeastOneMilli("lease", lease);
         }
+        if (maxOutageWaiters < 0) {
+            throw new IllegalArgumentException("maxOutageWaiters is " + maxOutageWaiters + "; expected 0 or more");
+        }
         if (maxIdleConnections < 0) {
             throw new IllegalArgumentException("maxIdleConnections " + maxIdleConnections + " is negative");
         }
         if (maxLocksPerConnection < 1) {
             throw new IllegalArgumentException("maxLocksPerConnection " + maxLocksPerConnection + " is less than 1");
         }
+    }
+
+    /** Creates settings with the default limit of calls that wait during an outage. */
+    public ClientSettings(
+            ServerAddress server,
+            @Nullable String networkInterface,
+            DiscoverySettings discovery,
+            Keepalive keepalive,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration closeTimeout,
+            int maxIdleConnections,
+            int maxLocksPerConnection,
+            @Nullable String peerId,
+            boolean tokenWanted,
+            @Nullable ClientTls tls,
+            @Nullable Supplier<@Nullable String> traceparent,
+            Duration nodeTimeout,
+            Duration reconnectTimeout,
+            Duration heartbeat,
+            @Nullable Duration lease,
+            @Nullable String process,
+            @Nullable String task,
+            Duration tryTimeout,
+            boolean crashDetection,
+            @Nullable ClientToken clientToken,
+            @Nullable String serviceName) {
+        this(
+                server,
+                networkInterface,
+                discovery,
+                keepalive,
+                connectTimeout,
+                answerTimeout,
+                closeTimeout,
+                maxIdleConnections,
+                maxLocksPerConnection,
+                peerId,
+                tokenWanted,
+                tls,
+                traceparent,
+                nodeTimeout,
+                reconnectTimeout,
+                heartbeat,
+                lease,
+                process,
+                task,
+                tryTimeout,
+                crashDetection,
+                clientToken,
+                serviceName,
+                MAX_OUTAGE_WAITERS);
     }
 
     /** Creates settings without a {@linkplain Builder#serviceName service name}. Prefer {@link #builder}. */
@@ -350,6 +407,7 @@ public record ClientSettings(
         private Duration answerTimeout = ANSWER_TIMEOUT;
         private Duration closeTimeout = Duration.ofSeconds(1);
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
+        private int maxOutageWaiters = MAX_OUTAGE_WAITERS;
         private boolean crashDetection;
         private @Nullable ClientToken clientToken;
         private int maxLocksPerConnection = MAX_LOCKS_PER_CONNECTION;
@@ -491,6 +549,16 @@ public record ClientSettings(
         }
 
         /**
+         * Sets how many calls with a wait time of at most 30 seconds wait for a server once an outage has lasted longer
+         * than that wait time. Further ones fail at once, so that they do not use up the application's threads. The
+         * default is 3.
+         */
+        public Builder maxOutageWaiters(int number) {
+            maxOutageWaiters = number;
+            return this;
+        }
+
+        /**
          * Sets how many idle connections are kept for reuse. Zero disables reuse. Connections are reused only if the
          * server is known to be flomd. The default is 16.
          */
@@ -618,7 +686,8 @@ public record ClientSettings(
                     tryTimeout,
                     crashDetection,
                     clientToken,
-                    serviceName);
+                    serviceName,
+                    maxOutageWaiters);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.flomd.client.transport.Times;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ final class Failover {
     static final int MAX_SILENT_SERVERS = 64;
 
     /** TCP repeats an unanswered connection request after a second, so a shorter timeout only hurts slow networks. */
-    private static final long MIN_CONNECT_NANOS = 1_000_000_000;
+    static final long MIN_CONNECT_NANOS = 1_000_000_000;
 
     /** An attempt that can be repeated uses at most this part of the remaining time. */
     private static final int SHARES = 4;
@@ -38,11 +39,17 @@ final class Failover {
     private static final int MAX_DOUBLINGS = 10;
 
     private final ClientSettings settings;
+    private final LongUnaryOperator jitter;
 
     @GuardedBy("this")
     private final Set<String> silent = new LinkedHashSet<>();
 
+    @GuardedBy("this")
+    private boolean hasNotice;
+
     private volatile Availability availability = new Availability(true, "");
+    private volatile @Nullable FlomException outage;
+    private volatile boolean isShuttingDown;
 
     /**
      * Whether the client's most recent round has found a server.
@@ -55,8 +62,13 @@ final class Failover {
      * A round in which no server has served the client.
      *
      * @param hasOtherServers whether several addresses are known
+     * @param isLast whether the application is shutting down, so that new work no longer waits for a server
      */
-    record Round(FlomException failure, boolean hasOtherServers, long pauseNanos) {}
+    record Round(FlomException failure, boolean hasOtherServers, long pauseNanos, boolean isLast) {
+        Round(FlomException failure, boolean hasOtherServers, long pauseNanos) {
+            this(failure, hasOtherServers, pauseNanos, false);
+        }
+    }
 
     /**
      * The instructions for opening one connection.
@@ -88,8 +100,36 @@ final class Failover {
         }
     }
 
+    /** Creates a failover whose pauses are the same in every run. */
     Failover(ClientSettings settings) {
+        this(settings, LongUnaryOperator.identity());
+    }
+
+    /**
+     * Creates the failover of a client.
+     *
+     * @param jitter varies each pause, so that clients do not return to a server together
+     */
+    Failover(ClientSettings settings, LongUnaryOperator jitter) {
         this.settings = settings;
+        this.jitter = jitter;
+    }
+
+    /** Returns why the most recent round has found no server, or null if a server has answered since. */
+    @Nullable
+    FlomException outage() {
+        return outage;
+    }
+
+    /** Returns true only for the first caller since a server has last answered. */
+    synchronized boolean claimNotice() {
+        boolean isFirst = !hasNotice;
+        hasNotice = true;
+        return isFirst;
+    }
+
+    void onShutdown() {
+        isShuttingDown = true;
     }
 
     Search searchForCall() {
@@ -124,6 +164,7 @@ final class Failover {
     }
 
     private synchronized void onOutage(FlomException why) {
+        outage = FailureKind.of(why).isOutage() ? why : null;
         if (availability.isServed) {
             availability = new Availability(false, String.valueOf(why.getMessage()));
         }
@@ -131,6 +172,8 @@ final class Failover {
 
     private synchronized void onServed(String server) {
         silent.remove(server);
+        outage = null;
+        hasNotice = false;
         if (!availability.isServed) {
             availability = new Availability(true, server);
         }
@@ -213,11 +256,11 @@ final class Failover {
             failure = null;
             silentRounds += FailureKind.of(why) == FailureKind.SILENT ? 1 : 0;
             onOutage(why);
-            return new Round(why, hasOtherServers, nextPauseNanos());
+            return new Round(why, hasOtherServers, nextPauseNanos(), isShuttingDown);
         }
 
         private long nextPauseNanos() {
-            return Math.min(pauseNanos(pauses++), maxPauseNanos);
+            return jitter.applyAsLong(Math.min(pauseNanos(pauses++), maxPauseNanos));
         }
     }
 }

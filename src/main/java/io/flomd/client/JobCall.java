@@ -1,6 +1,5 @@
 package io.flomd.client;
 
-import io.flomd.client.transport.Times;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobMessage.Step;
 import io.flomd.resource.JobPeriod;
@@ -346,7 +345,8 @@ public final class JobCall {
                         step,
                         status,
                         Call.begin(client.settings(), false)
-                                .waiting(ServerWait.of(time, time, time, this::onReportOutage))));
+                                .waiting(ServerWait.of(time, time, time, this::onReportOutage)
+                                        .finishingWork())));
             }
         } catch (FlomException | IllegalStateException | InterruptedException e) {
             throw new FlomException(
@@ -384,8 +384,10 @@ public final class JobCall {
 
     private JobVerdict ask(Step step, long limitMillis) throws InterruptedException {
         secret = Objects.requireNonNullElse(lease.secret(), secret);
+        // The server may have stored a beginning whose confirmation is missing.
+        ServerWait wait = step == Step.BEGIN ? serverWait(limitMillis).finishingWork() : serverWait(limitMillis);
         FlomMessage.LockAnswer answer =
-                send(step, 0, Call.begin(client.settings(), true).waiting(serverWait(limitMillis)));
+                send(step, 0, Call.begin(client.settings(), true).waiting(wait));
         if (verdictOf(answer) != JobVerdict.REFUSED || first.with(details).isPlain()) {
             return read(answer);
         }
@@ -462,15 +464,7 @@ public final class JobCall {
 
     /** Even a caller that does not queue waits for a server, because otherwise a restart would skip the period. */
     private ServerWait serverWait(long limitMillis) {
-        ClientSettings settings = client.settings();
-        long search = Math.min(limitMillis, Times.millis(settings.reconnectTimeout()));
-        long answer = Math.max(
-                Times.millis(settings.nodeTimeout()), Math.min(limitMillis, Times.millis(settings.tryTimeout())));
-        return ServerWait.of(
-                Duration.ofMillis(search),
-                Duration.ofMillis(Math.max(search, answer)),
-                settings.reconnectTimeout(),
-                onOutage);
+        return ServerWait.within(client.settings(), ServerWait.Scope.ANY_SERVER, limitMillis, 0, 0, onOutage);
     }
 
     private long leftMillis() {

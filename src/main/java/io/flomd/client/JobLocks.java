@@ -52,4 +52,12 @@ public final class JobLocks {
     public static void stopStaying(FlomClient client) {
         client.stopStaying();
     }
+
+    /**
+     * Makes every call that waits for a server fail after its next failed round. Requests that a server has queued,
+     * releases and the reports of scheduled jobs continue.
+     */
+    public static void beginShutdown(FlomClient client) {
+        client.calls.failover.onShutdown();
+    }
 }

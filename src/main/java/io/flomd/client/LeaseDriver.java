@@ -114,6 +114,7 @@ final class LeaseDriver implements LeaseSession.Environment {
         }
         try {
             calls.reportAvailability();
+            calls.reportWait(read(() -> session.describeWait(System.nanoTime())));
         } catch (RuntimeException ofObserver) {
             // The thread must go on, because it keeps the lease alive.
             Thread thread = Thread.currentThread();

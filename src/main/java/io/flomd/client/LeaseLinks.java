@@ -35,6 +35,7 @@ final class LeaseLinks {
         void onRound(Round round, long nowNanos);
     }
 
+    private final ClientSettings settings;
     private final Failover failover;
     private final Function<Failover.Attempt, LeaseLink> connector;
     private final Owner owner;
@@ -48,11 +49,13 @@ final class LeaseLinks {
     private @Nullable LeaseLink trying;
 
     private Failover.@Nullable Search search;
+    private long searchNanos;
     private long attemptNanos;
     private long dueNanos = Times.NEVER;
 
     LeaseLinks(
             ClientSettings settings, Failover failover, Function<Failover.Attempt, LeaseLink> connector, Owner owner) {
+        this.settings = settings;
         this.failover = failover;
         this.connector = connector;
         this.owner = owner;
@@ -76,6 +79,17 @@ final class LeaseLinks {
         return search != null;
     }
 
+    /** Returns why the client has no working connection, or null if it has one or may be about to get one. */
+    @Nullable
+    FlomException whyUnreachable(long nowNanos) {
+        if (search == null) {
+            return null;
+        }
+        FlomException known = failover.outage();
+        boolean isOverdue = !isAnyConnected() && nowNanos - searchNanos >= Failover.MIN_CONNECT_NANOS;
+        return known == null && isOverdue ? Refusals.notConnected(settings) : known;
+    }
+
     /** Returns when the pause or the attempt ends, or {@link Times#NEVER}. */
     long dueNanos() {
         return dueNanos;
@@ -85,6 +99,7 @@ final class LeaseLinks {
     void seekConfirmation(long nowNanos) {
         if (search == null) {
             search = failover.searchForLease();
+            searchNanos = nowNanos;
             if (current == null) {
                 connect(nowNanos);
             } else {
@@ -181,7 +196,7 @@ final class LeaseLinks {
                 drop(link, Refusals.silence(link.server), nowNanos);
             }
         }
-        boolean isUrgent = owner.confirmByNanos() != Times.NEVER;
+        boolean isUrgent = owner.confirmByNanos() != Times.NEVER || failover.outage() != null;
         LeaseLink next = connector.apply(search().nextAttempt(remainingNanos(nowNanos), isUrgent));
         open.add(next);
         trying = next;

@@ -83,6 +83,12 @@ final class LeaseLockHandle implements LockHandle {
         return new Grant(this, Objects.requireNonNull(state.grant));
     }
 
+    /** Returns why a decided request has failed, or null if it was granted. */
+    @Nullable
+    RuntimeException failure() {
+        return state.failure == null ? null : state.failure.get();
+    }
+
     private void reportLoss() {
         HeldLock lock = holder;
         LockLoss known = loss;

@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,6 +159,20 @@ final class LeaseSession implements LeaseLinks.Owner {
                 validity.untilNanos(), staysForPromise && validity.isPromised() ? Times.NEVER : closeByNanos);
     }
 
+    /** Describes the wait of some call for a server, or returns null if none is worth a message. */
+    @Nullable
+    String describeWait(long nowNanos) {
+        FlomException why = links.whyUnreachable(nowNanos);
+        if (why == null) {
+            return null;
+        }
+        return Stream.concat(openers.stream(), requests.undecided())
+                .map(call -> call.describeWait(why, nowNanos))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
     private long nextRenewalNanos() {
         return state == State.OPEN ? Times.earlier(renewalNanos, requests.quietUntil(QUIET_NANOS)) : Times.NEVER;
     }
@@ -166,7 +181,7 @@ final class LeaseSession implements LeaseLinks.Owner {
         if (Times.hasPassed(confirmByNanos(), nowNanos)) {
             onSilence(nowNanos);
         }
-        if (requests.onTime(nowNanos) || (state == State.IDLE && !openers.isEmpty())) {
+        if (requests.onTime(links.whyUnreachable(nowNanos), nowNanos) || (state == State.IDLE && !openers.isEmpty())) {
             use(nowNanos);
         }
         links.onTime(nowNanos);

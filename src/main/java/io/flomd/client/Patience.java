@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * After a failed round                                   the call continues for
  * ------------------------------------------------------ --------------------------------------
+ * The application is shutting down.                      no time, unless it finishes begun work
  * A server had queued the request.                       the reconnect time, from that failure
  * The request or the settings were refused.              no time
  * A server was silent, or one of several was not ready.  the search time or the answer time
@@ -27,6 +28,9 @@ final class Patience {
      */
     static final long MIN_QUEUED_NANOS = 1_000_000_000;
 
+    /** A shorter wait for a server is not worth a message. */
+    private static final long QUIET_NANOS = 2_000_000_000;
+
     /**
      * The limits of a call, in nanoseconds.
      *
@@ -40,14 +44,26 @@ final class Patience {
             return new Limits(-1, Times.nanos(answer), 0);
         }
 
+        /**
+         * The rule for all calls: a call waits for a server for the reconnect timeout, but not beyond its own limit.
+         *
+         * @param searches false if it fails as soon as it finds that no server runs
+         * @param silence how long it waits for a server that is silent or not ready, even if it does not search
+         */
+        static Limits of(ClientSettings settings, boolean searches, long limit, Duration silence) {
+            long reconnect = Times.nanos(settings.reconnectTimeout());
+            long search = searches ? Math.min(limit, reconnect) : 0;
+            return new Limits(search, Math.max(search, Math.min(limit, Times.nanos(silence))), reconnect);
+        }
+
         /** A request that may wait for its lock also waits for a server. */
         static Limits of(LockRequest request, ClientSettings settings) {
-            long reconnect = Times.nanos(settings.reconnectTimeout());
-            long answer = Times.nanos(settings.answerLimit(request));
-            long search = request.mayWait() ? reconnect : 0;
-            return settings.hasShortAnswerTimeout()
-                    ? new Limits(Math.min(search, answer), answer, reconnect)
-                    : new Limits(search, Math.max(search, answer), reconnect);
+            Duration silence = settings.answerLimit(request);
+            return of(
+                    settings,
+                    request.mayWait(),
+                    settings.hasShortAnswerTimeout() ? Times.nanos(silence) : Times.MAX_NANOS,
+                    silence);
         }
     }
 
@@ -66,6 +82,13 @@ final class Patience {
     private long queuedNanos;
     /** Whether a server exists that may yet answer. */
     private boolean expectsAnswer;
+
+    /** Whether the call belongs to work that has begun, so that it outlasts the start of a shutdown. */
+    boolean finishesWork;
+
+    private boolean isEndedByShutdown;
+    /** Whether the client had no working connection when the call last looked. */
+    private boolean isUnreachable;
 
     private @Nullable FlomException queueLoss;
     private @Nullable FlomException latest;
@@ -107,6 +130,8 @@ final class Patience {
     long endNanos() {
         if (isQueued) {
             return deadlineNanos;
+        } else if (isEndedByShutdown) {
+            return sinceNanos;
         } else if (queueLoss != null) {
             return Times.earlier(deadlineNanos, sinceNanos + Math.max(limits.reconnect, nodeNanos));
         }
@@ -126,6 +151,14 @@ final class Patience {
             queuedNanos = nowNanos;
         }
         latest = null;
+    }
+
+    /** Records that the client has no working connection, so that even a short timeout does not mean a busy lock. */
+    void onUnreachable(FlomException why) {
+        if (!wasQueued()) {
+            isUnreachable = true;
+            latest = latest == null ? why : latest;
+        }
     }
 
     /** Records that a connection has ended before its server answered the request. */
@@ -157,6 +190,9 @@ final class Patience {
         long until = endNanos();
         if (isQueued) {
             return round.pauseNanos();
+        } else if (round.isLast() && kind.isOutage() && searches() && !finishesWork) {
+            isEndedByShutdown = true;
+            return -1;
         } else if (queueLoss != null) {
             until = Times.earlier(until, sinceNanos + limits.reconnect);
         } else if (kind == FailureKind.REFUSED || limits.search < 0) {
@@ -173,14 +209,39 @@ final class Patience {
         return latest;
     }
 
+    /**
+     * Tells the user why the call is waiting, and for how much longer. Returns null during the first moments, and for a
+     * request that a server has queued, because its address is known to be right.
+     */
+    @Nullable
+    String describeWait(@Nullable FlomException why, long nowNanos) {
+        if (why == null
+                || wasQueued()
+                || nowNanos - sinceNanos < QUIET_NANOS
+                || Times.hasPassed(endNanos(), nowNanos)) {
+            return null;
+        }
+        long left = endNanos() - nowNanos;
+        return why.getMessage() + "; waiting for a server "
+                + (left > Times.MAX_NANOS / 2 ? "without a time limit" : "for up to " + inSeconds(left));
+    }
+
+    static String inSeconds(long nanos) {
+        return (millis(nanos) + 999) / 1_000 + " s";
+    }
+
     /** Creates the exception of a call that has given up at this time. */
     FlomException failure(long nowNanos) {
         String subject = request == null ? "" : "resource '" + request.resource() + "': ";
         String state = latest == null ? "no server answered" : String.valueOf(latest.getMessage());
         state = state.startsWith(subject) ? state.substring(subject.length()) : state;
-        if (request != null && Times.hasPassed(deadlineNanos, nowNanos) && (wasQueued() || isOnlySilence())) {
+        if (isEndedByShutdown) {
+            return new ServerUnavailableException(
+                    subject + state + "; the application is shutting down, so the call does not wait for a server",
+                    latest);
+        } else if (request != null && Times.hasPassed(deadlineNanos, nowNanos) && (wasQueued() || isOnlySilence())) {
             // A server that is slower than a very short timeout has not failed.
-            boolean isOutage = !wasQueued() && nowNanos - sinceNanos >= nodeNanos;
+            boolean isOutage = !wasQueued() && (isUnreachable || nowNanos - sinceNanos >= nodeNanos);
             return (isOutage ? FailureKind.SILENT : FailureKind.REFUSED).mark(Refusals.timeout(request, state));
         } else if (queueLoss != null) {
             String message = subject + queueLoss.getMessage() + ", and no server accepted the request again within "

@@ -14,6 +14,7 @@ final class RequestRouter {
     private final LockAcquirer acquirer;
     private final @Nullable LeaseDriver lease;
     private final HeldLocks held;
+    private final OutageLimit limit;
 
     /**
      * Creates the router of a client.
@@ -31,6 +32,7 @@ final class RequestRouter {
         this.acquirer = acquirer;
         this.lease = lease;
         this.held = held;
+        this.limit = client.calls.outageLimit;
     }
 
     CompletableFuture<HeldLock> acquireAsync(LockRequest request) {
@@ -43,9 +45,26 @@ final class RequestRouter {
         if (lease == null || SeveralLocks.isOversized(request)) {
             return AsyncLocks.onThread(() -> acquire(request, call));
         }
-        LeaseLockHandle acquisition = new LeaseLockHandle(lease, request, call, null);
-        return AsyncLocks.of(
-                acquisition, grant -> hold(request, false, grant), refusal -> acquireOneByOne(request, call, refusal));
+        Call admitted;
+        try {
+            admitted = limit.enter(request, call);
+        } catch (FlomException outage) {
+            return CompletableFuture.failedFuture(outage);
+        }
+        CompletableFuture<HeldLock> lock;
+        try {
+            LeaseLockHandle acquisition = new LeaseLockHandle(lease, request, admitted, null);
+            lock = AsyncLocks.of(
+                    acquisition,
+                    grant -> hold(request, false, grant),
+                    refusal -> acquireOneByOne(request, call, refusal));
+            CompletableFuture<Void> unused = acquisition.decision.thenRun(
+                    () -> limit.leave(request, call, acquisition.failure(), System.nanoTime()));
+        } catch (RuntimeException | Error e) {
+            limit.leave(request, call, e, System.nanoTime());
+            throw e;
+        }
+        return lock;
     }
 
     HeldLock acquire(LockRequest request, Call call) throws InterruptedException {
@@ -118,6 +137,19 @@ final class RequestRouter {
     }
 
     HeldLock acquireOne(LockRequest request, Call call) throws InterruptedException {
+        Call admitted = limit.enter(request, call);
+        FlomException failure = null;
+        try {
+            return acquireAdmitted(request, admitted);
+        } catch (FlomException e) {
+            failure = e;
+            throw e;
+        } finally {
+            limit.leave(request, call, failure, System.nanoTime());
+        }
+    }
+
+    private HeldLock acquireAdmitted(LockRequest request, Call call) throws InterruptedException {
         try {
             return hold(
                     request,

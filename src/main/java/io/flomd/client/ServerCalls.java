@@ -3,14 +3,15 @@ package io.flomd.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.Failover.Round;
 import io.flomd.client.transport.Times;
-import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +35,17 @@ final class ServerCalls {
         T attempt(Connection connection, Attempts attempts) throws InterruptedException;
     }
 
+    /** Shortens a pause by up to a half. */
+    private static final class Jitter implements LongUnaryOperator {
+        @Override
+        public long applyAsLong(long nanos) {
+            return ThreadLocalRandom.current().nextLong(nanos / 2, nanos + 1);
+        }
+    }
+
     final ClientSettings settings;
     final Failover failover;
+    final OutageLimit outageLimit;
     final Connector connector;
     private final ClientObserver observer;
     private final ChangeSignal changes = new ChangeSignal();
@@ -49,7 +59,8 @@ final class ServerCalls {
     ServerCalls(ClientSettings settings, ClientObserver observer) {
         this.settings = settings;
         this.observer = observer;
-        this.failover = new Failover(settings);
+        this.failover = new Failover(settings, new Jitter());
+        this.outageLimit = new OutageLimit(settings);
         this.connector = new Connector(settings, observer);
     }
 
@@ -97,6 +108,7 @@ final class ServerCalls {
 
     /** Tells the observer if an outage has begun or ended. */
     void reportAvailability() {
+        outageLimit.update(failover, System.nanoTime());
         Failover.Availability now = failover.availability();
         if (isOutageReported.get() == now.isServed()
                 && isOutageReported.compareAndSet(now.isServed(), !now.isServed())) {
@@ -105,6 +117,13 @@ final class ServerCalls {
             } else {
                 observer.onServersAway(now.detail());
             }
+        }
+    }
+
+    /** Passes the first {@linkplain Patience#describeWait description} of each outage to the observer. */
+    void reportWait(@Nullable String description) {
+        if (description != null && failover.claimNotice()) {
+            observer.onWaitingForServer(description);
         }
     }
 
@@ -179,6 +198,11 @@ final class ServerCalls {
             }
         }
 
+        /** Handles a server that has been silent for the node timeout, while the attempt continues. */
+        void onOverdue(Connection connection) {
+            reportWait(patience.describeWait(Refusals.silence(connection.server()), System.nanoTime()));
+        }
+
         /** Handles a failure for which the server is not to blame. */
         void repeat(FlomException why) throws InterruptedException {
             pauseAfter(search.repeat(why));
@@ -196,8 +220,12 @@ final class ServerCalls {
                     return connection;
                 }
                 requireOpen();
-                failure = Objects.requireNonNullElse(
-                        patience.outage(), new FlomException(ReturnCode.NETWORK_TIMEOUT, "not connected to a server"));
+                failure = Objects.requireNonNullElse(patience.outage(), Refusals.notConnected(settings));
+                // On a busy host, a very short wait can end before a healthy connection is made.
+                if (now + remaining - call.startNanos() >= Failover.MIN_CONNECT_NANOS
+                        || outageLimit.isOlderThan(0, now)) {
+                    patience.onUnreachable(failure);
+                }
             } catch (FlomException e) {
                 failure = e;
             } finally {
@@ -219,6 +247,7 @@ final class ServerCalls {
             if (pause < 0) {
                 throw patience.failure(now);
             }
+            reportWait(patience.describeWait(failover.outage(), now));
             changes.await(() -> closed, now + pause, call.interruptible());
             requireOpen();
         }

@@ -12,8 +12,14 @@ import java.util.function.Consumer;
 public final class ServerWait {
     final Patience.Limits limits;
     final Consumer<FlomException> onOutage;
+    final boolean finishesWork;
 
     private ServerWait(Patience.Limits limits, Consumer<FlomException> onOutage) {
+        this(limits, onOutage, false);
+    }
+
+    private ServerWait(Patience.Limits limits, Consumer<FlomException> onOutage, boolean finishesWork) {
+        this.finishesWork = finishesWork;
         this.limits = limits;
         this.onOutage = onOutage;
     }
@@ -30,6 +36,60 @@ public final class ServerWait {
             Duration search, Duration answer, Duration reconnect, Consumer<FlomException> onOutage) {
         return new ServerWait(
                 new Patience.Limits(Times.nanos(search), Times.nanos(answer), Times.nanos(reconnect)), onOutage);
+    }
+
+    /** What a call with its own time limit waits for. All allow the try timeout for a slow server or an election. */
+    public enum Scope {
+        /** Nothing else. */
+        SLOW_SERVER,
+        /** A server that does not run or is not ready, but not a silent one. */
+        MISSING_SERVER,
+        ANY_SERVER
+    }
+
+    /**
+     * Waits for the reconnect timeout, but not beyond the caller's limit. One attempt always gets enough time to
+     * succeed.
+     *
+     * @param spentMillis how much of these times earlier calls have used
+     * @param discoveryMillis the time that an attempt needs before it can connect
+     */
+    public static ServerWait within(
+            ClientSettings settings,
+            Scope scope,
+            long limitMillis,
+            long spentMillis,
+            long discoveryMillis,
+            Consumer<FlomException> onOutage) {
+        long limit = Times.nanosOfMillis(limitMillis);
+        long spent = Times.nanosOfMillis(spentMillis);
+        Patience.Limits ofMissing =
+                Patience.Limits.of(settings, scope != Scope.SLOW_SERVER, limit, settings.tryTimeout());
+        Patience.Limits ofSilent =
+                Patience.Limits.of(settings, scope == Scope.ANY_SERVER, limit, settings.tryTimeout());
+        long attempt = Times.nanos(settings.nodeTimeout().plusMillis(discoveryMillis));
+        return new ServerWait(
+                new Patience.Limits(
+                        Math.max(0, ofMissing.search() - spent),
+                        Math.max(attempt, ofSilent.answer() - spent),
+                        ofMissing.reconnect()),
+                onOutage);
+    }
+
+    /** Tries each address once. If a server queues the request, it continues like any other. */
+    static ServerWait forOneRound(LockRequest request, ClientSettings settings) {
+        Patience.Limits usual = Patience.Limits.of(request, settings);
+        return new ServerWait(new Patience.Limits(-1, usual.answer(), usual.reconnect()), outage -> {});
+    }
+
+    /** Returns a copy that a {@linkplain JobLocks#beginShutdown shutdown} does not end. */
+    ServerWait finishingWork() {
+        return new ServerWait(limits, onOutage, true);
+    }
+
+    /** Returns how long a call waits for a server to appear. */
+    public long searchMillis() {
+        return Duration.ofNanos(limits.search()).toMillis();
     }
 
     /** Waits without a limit. */

@@ -11,6 +11,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,12 +121,25 @@ final class SessionRequests {
         }
     }
 
-    /** Handles all deadlines that have passed. Returns whether a request has started again, and needs a lease. */
-    boolean onTime(long nowNanos) {
+    Stream<Patience> undecided() {
+        return byNumber.values().stream()
+                .filter(request -> !request.isDecided())
+                .map(request -> request.patience);
+    }
+
+    /**
+     * Handles all deadlines that have passed. Returns whether a request has started again, and needs a lease.
+     *
+     * @param unreachable why the client has no working connection, or null
+     */
+    boolean onTime(@Nullable FlomException unreachable, long nowNanos) {
         boolean needsLease = false;
         while (Times.hasPassed(dueNanos(), nowNanos)) {
             LeaseRequest request = byDeadline.first();
             schedule(request, Times.NEVER);
+            if (unreachable != null && !request.isDecided()) {
+                request.patience.onUnreachable(unreachable);
+            }
             if (request.onTime(nowNanos)) {
                 needsLease = true;
                 byNumber.remove(request.number);

@@ -16,6 +16,10 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
 
 /**
  * Closes the application's clients after all other beans are destroyed, so that running jobs keep their locks until
@@ -24,7 +28,12 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
  *
  * <p>This class implements {@link BeanFactoryPostProcessor} only because Spring destroys beans of that type last.
  */
-final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefinitionPostProcessor, DisposableBean {
+final class ClientCloser
+        implements BeanFactoryPostProcessor,
+                MergedBeanDefinitionPostProcessor,
+                DisposableBean,
+                ApplicationContextAware,
+                ApplicationListener<ContextClosedEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCloser.class);
 
     /** How long an interrupted job may delay the exit. If it ends in time, the next holder need not await the TTL. */
@@ -32,6 +41,24 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
 
     private final List<FlomClient> clients = new CopyOnWriteArrayList<>();
     private volatile @Nullable RunningJobs jobs;
+    private volatile @Nullable ApplicationContext context;
+    private volatile boolean isShuttingDown;
+
+    @Override
+    public void setApplicationContext(ApplicationContext own) {
+        context = own;
+    }
+
+    /**
+     * Ends the waits for a server before Spring waits for the threads that make them. A child context does not count.
+     */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            isShuttingDown = true;
+            clients.forEach(JobLocks::beginShutdown);
+        }
+    }
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {}
@@ -51,6 +78,9 @@ final class ClientCloser implements BeanFactoryPostProcessor, MergedBeanDefiniti
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof FlomClient client) {
             clients.add(client);
+            if (isShuttingDown) {
+                JobLocks.beginShutdown(client);
+            }
         } else if (bean instanceof RunningJobs running) {
             jobs = running;
         }

@@ -41,6 +41,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param jpaRefresh What a locked call does with JPA entities that have changed since they were read: refresh them
  *     unless that hides a conflict (safe), also adopt new versions and deletions (adopt), or nothing (off).
  * @param serviceName With multicast, the service name of the server. The client ignores all other servers.
+ * @param maxOutageWaiters How many calls with a wait time of at most 30s wait for a server once an outage has lasted
+ *     longer than that wait time. Further ones fail at once.
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,
@@ -70,7 +72,8 @@ public record FlomClientProperties(
         @DefaultValue("") String caFile,
         @DefaultValue("false") boolean crashDetection,
         @DefaultValue("safe") JpaRefresh jpaRefresh,
-        @DefaultValue("") String serviceName) {
+        @DefaultValue("") String serviceName,
+        @DefaultValue("3") int maxOutageWaiters) {
     static final String PREFIX = "flom.client";
 
     private static final String MULTICAST = "multicast:";
@@ -84,6 +87,46 @@ public record FlomClientProperties(
         if (registry.isBlank()) {
             throw new IllegalArgumentException(PREFIX + ".registry must not be empty");
         }
+    }
+
+    /** Creates properties with the default limit of calls that wait during an outage. */
+    public FlomClientProperties(
+            String server,
+            Duration lease,
+            Duration tryTimeout,
+            Duration connectTimeout,
+            Duration answerTimeout,
+            Duration reconnectTimeout,
+            String tlsBundle,
+            String registry,
+            boolean interruptOnLoss,
+            Leader leader,
+            Shedlock shedlock,
+            String token,
+            String tokenFile,
+            String caFile,
+            boolean crashDetection,
+            JpaRefresh jpaRefresh,
+            String serviceName) {
+        this(
+                server,
+                lease,
+                tryTimeout,
+                connectTimeout,
+                answerTimeout,
+                reconnectTimeout,
+                tlsBundle,
+                registry,
+                interruptOnLoss,
+                leader,
+                shedlock,
+                token,
+                tokenFile,
+                caFile,
+                crashDetection,
+                jpaRefresh,
+                serviceName,
+                3);
     }
 
     /** Creates properties with the default JPA refresh and without a service name. */

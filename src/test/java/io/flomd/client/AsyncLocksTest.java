@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,7 +84,8 @@ class AsyncLocksTest extends ClientFixture {
             cancelled.cancel(false);
             failed.completeExceptionally(new IllegalStateException());
             await().atMost(LIMIT).until(() -> waiters() == 0);
-            assertThat(late).isCompletedExceptionally();
+            // The future completes only after it has withdrawn its request.
+            assertThat(late).failsWithin(LIMIT).withThrowableOfType(ExecutionException.class);
             busy.release();
             other.acquire(REQUEST).release();
         }

@@ -78,15 +78,15 @@ class ServerWaitIT {
         SystemRequirements.requirePrograms("python3", "node");
         Files.writeString(dir.resolve(".flom"), "[Daemon]\nLifespan=0\n");
         String page = Files.readString(Path.of("src/docs/guarantees.md"));
-        List<String> rows = page.substring(page.indexOf("| Client | Call | Waits for a server |"))
+        List<String> rows = page.substring(page.indexOf("| Call | Waits for a server |"))
                 .lines()
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))
                 .toList();
-        assertThat(rows).hasSizeGreaterThan(10);
+        assertThat(rows).hasSize(5);
         for (String row : rows) {
             String[] cells = row.replace("`", "").split(" *\\| *", -1);
-            callers(cells[1], cells[2]).forEach(caller -> expect(row, cells[3], caller));
+            callers(cells[1]).forEach(caller -> expect(row, cells[2], caller));
         }
         for (Future<?> call : failing) {
             call.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
@@ -107,8 +107,10 @@ class ServerWaitIT {
         switch (wait) {
             case "no" -> fails(row, caller, LONG, LONG, 0);
             case "the reconnect timeout" -> fails(row, caller, LONG, SHORT, SHORT);
-            case "its own timeout" -> fails(row, caller, SHORT, LONG, SHORT);
-            case "its own timeout, but at least 10 s" -> fails(row, caller, MEDIUM, LONG, MEDIUM);
+            case "its own timeout" -> {
+                fails(row, caller, SHORT, LONG, SHORT);
+                fails(row, caller, MEDIUM, LONG, MEDIUM);
+            }
             case "half the keep time" -> fails(row, caller, 2 * SHORT, LONG, SHORT);
             default -> assertThat(wait).isEqualTo("without limit");
         }
@@ -129,32 +131,42 @@ class ServerWaitIT {
         }));
     }
 
-    private List<Caller> callers(String client, String call) {
-        if (client.equals("flom")) {
-            String options = call.replaceFirst("without .*", "").replace("timeout=TIME", "timeout=1h");
-            return List.of(flom(options), flom(options + " --lease"));
-        }
-        return switch (call) {
-            case "acquire, lock()" -> java((flom, own) -> lock(flom.lock(name())));
-            case "waitingAtMost, tryLock(time)" ->
-                java((flom, own) -> flom.lock(name()).tryLock(own, TimeUnit.SECONDS));
-            case "notWaiting, tryLock()" ->
-                java((flom, own) -> flom.lock(name()).tryLock());
-            case "LockRegistry's lock()" -> java((flom, own) -> lock(registryLock(flom)));
-            case "any other call with a wait time" ->
-                java((flom, own) -> registryLock(flom).tryLock(own, TimeUnit.SECONDS));
-            case "a call that does not wait, and the health check" ->
-                java((flom, own) -> {
-                    assertThatThrownBy(flom::connect).isInstanceOf(ServerUnavailableException.class);
-                    return registryLock(flom).tryLock();
-                });
-            case "without a wait time" -> List.of(python(false), node(false));
-            case "with a wait time" -> List.of(python(true), node(true));
+    private List<Caller> callers(String call) {
+        List<List<Caller>> callers = switch (call) {
+            case "Without a time limit, or flom -o 0 --reconnect-timeout=TIME" ->
+                List.of(
+                        flom(""),
+                        flom("-o 0 --reconnect-timeout=1h"),
+                        java((flom, own) -> lock(flom.lock(name()))),
+                        List.of(python(false), node(false)));
+            case "With a time limit" ->
+                List.of(
+                        flom("-o TIME"),
+                        java((flom, own) -> flom.lock(name()).tryLock(own, TimeUnit.SECONDS)),
+                        java((flom, own) -> registryLock(flom).tryLock(own, TimeUnit.SECONDS)),
+                        List.of(python(true), node(true)));
+            case "Without waiting, or flom -d 0 without --reconnect-timeout" ->
+                List.of(
+                        flom("-o 0"),
+                        flom("-d 0"),
+                        flom("-o 0 --keep=TIME --without-server=run"),
+                        java((flom, own) -> flom.lock(name()).tryLock()),
+                        java((flom, own) -> {
+                            assertThatThrownBy(flom::connect).isInstanceOf(ServerUnavailableException.class);
+                            return registryLock(flom).tryLock();
+                        }));
+            case "flom -o 0 --keep=TIME, except with --without-server=run" -> List.of(flom("-o 0 --keep=TIME"));
+            case "lock() of Spring's LockRegistry" -> List.of(java((flom, own) -> lock(registryLock(flom))));
             default -> throw new AssertionError("no test for the call " + call);
         };
+        return callers.stream().flatMap(List::stream).toList();
     }
 
-    private Caller flom(String options) {
+    private List<Caller> flom(String options) {
+        return List.of(command(options), command(options + " --lease"));
+    }
+
+    private Caller command(String options) {
         return (own, reconnect) -> {
             String line = "-a 127.0.0.1 -p " + port + " -r " + name() + " " + options.replace("TIME", own + "s")
                     + (reconnect == LONG ? "" : " --reconnect-timeout=" + reconnect + "s") + " -- true";

@@ -31,7 +31,6 @@ public final class ServerSearch {
     private final long startNanos = System.nanoTime();
     private boolean hasStartFailed;
     private boolean hasWaited;
-    private boolean hasPrinted;
 
     /** @param contact null if the action acquires no lock */
     public ServerSearch(
@@ -88,7 +87,7 @@ public final class ServerSearch {
         if (timeout < 0) {
             return request.waitingForever();
         }
-        return request.waitingAtMost(Duration.ofMillis(timeout == 0 ? 0 : Math.max(1, leftOf(timeout))));
+        return request.waitingAtMost(Duration.ofMillis(timeout == 0 ? 0 : Math.max(1, timeout - spentMillis())));
     }
 
     /** Returns the rest of the command's wait for a server. */
@@ -97,17 +96,10 @@ public final class ServerSearch {
     }
 
     private ServerWait remaining(long discoveryMillis, Consumer<FlomException> listener) {
-        // One attempt gets enough time to succeed, however short -o is.
-        long shortest = discoveryMillis + client.settings().nodeTimeout().toMillis();
-        return ServerWait.of(
-                Duration.ofMillis(leftOf(searchMillis())),
-                Duration.ofMillis(Math.max(shortest, leftOf(answerMillis()))),
-                Duration.ofMillis(settings.reconnectTimeoutMillis),
-                listener);
+        return ServerWait.within(client.settings(), scope(), limitMillis(), spentMillis(), discoveryMillis, listener);
     }
 
-    /** Returns how long the command waits for a server to appear. */
-    private long searchMillis() {
+    private ServerWait.Scope scope() {
         // Nothing restarts a server that flom itself started on a Unix domain socket. An action that cannot start a new
         // server therefore does not wait for one.
         boolean isOwnServer =
@@ -116,33 +108,27 @@ public final class ServerSearch {
                 && !mayRunUnlocked()
                 && (settings.keepMillis > 0 || settings.hasReconnectTimeout);
         if (!settings.retriesConnection || isOwnServer || (settings.resourceTimeoutMillis == 0 && !waitsWithoutQueue)) {
-            return 0;
+            return ServerWait.Scope.SLOW_SERVER;
         }
-        return withinRequest(settings.reconnectTimeoutMillis);
-    }
-
-    /** Returns how long the command waits for a server that is silent or not ready. */
-    private long answerMillis() {
-        long election = withinRequest(client.settings().tryTimeout().toMillis());
-        return mayRunUnlocked() ? election : Math.max(election, searchMillis());
+        return mayRunUnlocked() ? ServerWait.Scope.MISSING_SERVER : ServerWait.Scope.ANY_SERVER;
     }
 
     /** Applies {@code -o}. A call that does not queue must arrive while another host's keep time still stops it. */
-    private long withinRequest(long millis) {
+    private long limitMillis() {
         if (settings.resourceTimeoutMillis > 0) {
-            return Math.min(millis, settings.resourceTimeoutMillis);
+            return settings.resourceTimeoutMillis;
         }
-        boolean runsOnce = settings.resourceTimeoutMillis == 0 && settings.keepMillis > 0;
-        return runsOnce ? Math.min(millis, settings.keepMillis / 2) : millis;
+        return settings.resourceTimeoutMillis == 0 && settings.keepMillis > 0
+                ? settings.keepMillis / 2
+                : Long.MAX_VALUE;
     }
 
     private boolean mayRunUnlocked() {
         return settings.withoutServer == CommandSettings.WithoutServer.RUN;
     }
 
-    private long leftOf(long limitMillis) {
-        long elapsed = hasWaited ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) : 0;
-        return Math.max(0, limitMillis - elapsed);
+    private long spentMillis() {
+        return hasWaited ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) : 0;
     }
 
     private void onOutage(FlomException why) {
@@ -153,8 +139,9 @@ public final class ServerSearch {
                 // Nothing else will start a server on this socket, so waiting is pointless.
                 throw missing;
             }
-            if (!hasPrinted && searchMillis() > 0 && isWorthMentioning(why)) {
-                hasPrinted = true;
+            if (remaining().searchMillis() > 0
+                    && isWorthMentioning(why)
+                    && context.output().claimOutageNotice()) {
                 printSearch(missing);
             }
             hasWaited = true;
@@ -176,7 +163,7 @@ public final class ServerSearch {
         String message = EscapedText.of(String.valueOf(why.getMessage()));
         context.output()
                 .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; retrying for up to "
-                        + TimeWithUnit.of(searchMillis()));
+                        + TimeWithUnit.of(remaining().searchMillis()));
     }
 
     private void startServerOrThrow(FlomException missing) {

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Writes whole lines to flom's stdout and stderr, in UTF-8. */
 public final class Output {
@@ -17,6 +18,7 @@ public final class Output {
     private final boolean isOfProcess;
 
     private final int fixedWidth;
+    private final AtomicBoolean hasOutageNotice = new AtomicBoolean();
 
     public Output(OutputStream out, OutputStream err) {
         this(out, err, 0);
@@ -72,6 +74,11 @@ public final class Output {
         printer.setDaemon(true);
         printer.begin();
         return printer;
+    }
+
+    /** Returns true for the first caller, so that a run says only once that it waits for a server. */
+    public boolean claimOutageNotice() {
+        return !hasOutageNotice.getAndSet(true);
     }
 
     /** Prints a warning in GLib's format, like the original FLoM command. */
