@@ -1,6 +1,7 @@
 package io.flomd.spring;
 
 import io.flomd.client.LockLostException;
+import io.flomd.spring.jpa.SessionWatch;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceException;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.flomd.spring;
 
+import io.flomd.spring.jpa.SessionWatch;
+import io.flomd.spring.jpa.StaleEntities;
 import jakarta.persistence.EntityManager;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -72,7 +74,7 @@ final class PersistenceContexts {
         for (EntityManager manager : ofThread()) {
             try {
                 if (isHibernate(manager)) {
-                    new StaleEntities(manager, mode, obstacles).refresh(arguments);
+                    new StaleEntities(manager, mode == JpaRefresh.ADOPT, obstacles).refresh(arguments);
                 } else {
                     obstacles.accept("only Hibernate's entities can be refreshed");
                 }

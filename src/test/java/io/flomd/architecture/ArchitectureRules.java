@@ -175,8 +175,8 @@ public final class ArchitectureRules {
                 "subpackages are free of cycles",
                 slices().matching(base + ".(**)")
                         .that(DescribedPredicate.describe(
-                                "are in cli, raft or table",
-                                slice -> slice.getNamePart(1).matches("(cli|raft|table)\\b.*")))
+                                "are in cli, raft, spring or table",
+                                slice -> slice.getNamePart(1).matches("(cli|raft|spring|table)\\b.*")))
                         .should()
                         .beFreeOfCycles());
         rules.put("the client does not wait inside a monitor", new MonitorRule(inside("client")).rule());

@@ -1,4 +1,4 @@
-package io.flomd.spring;
+package io.flomd.spring.jpa;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.FlushModeType;

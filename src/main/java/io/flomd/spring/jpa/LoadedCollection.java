@@ -1,6 +1,6 @@
-package io.flomd.spring;
+package io.flomd.spring.jpa;
 
-import io.flomd.spring.StoredState.Element;
+import io.flomd.spring.jpa.StoredState.Element;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
-package io.flomd.spring;
+package io.flomd.spring.jpa;
 
-import io.flomd.spring.StoredState.Element;
+import io.flomd.spring.jpa.StoredState.Element;
 import jakarta.persistence.EntityManager;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -72,7 +72,7 @@ final class LoadedEntity {
      * <p>Refreshing the state while keeping the old version is not enough. If two users each subtract one from the same
      * balance, the second assigns the value that the refresh has just set, and Hibernate sends no update to reject.
      */
-    void requireNoConflict(JpaRefresh mode) {
+    void requireNoConflict(boolean adopts) {
         boolean isWriteRejected = isDeleted
                 || changed.keySet().stream().anyMatch(this::isVersion)
                 || (type.optimisticLockStyle().isAllOrDirty() && isRowChanged());
@@ -85,7 +85,7 @@ final class LoadedEntity {
             throw conflict(
                     "was changed both by the caller and in the database", "change the entity only inside the lock");
         }
-        if (isWriteRejected && mode != JpaRefresh.ADOPT && !entry.isReadOnly()) {
+        if (isWriteRejected && !adopts && !entry.isReadOnly()) {
             throw conflict(
                     "was read by the caller and then " + (isDeleted ? "deleted" : "changed") + " in the database",
                     "read the entity only inside the lock, or see flom.client.jpa-refresh");
@@ -125,10 +125,10 @@ final class LoadedEntity {
     }
 
     /** Sets the stored values, both in the entity and in the state against which Hibernate checks it for changes. */
-    void refreshAttributes(SessionWatch watch, JpaRefresh mode) {
+    void refreshAttributes(SessionWatch watch, boolean adopts) {
         changed.forEach((attribute, stored) -> {
             // A read-only entity keeps its old version, so that Hibernate still rejects its removal or a later merge.
-            if (isAssigned(attribute) || (isVersion(attribute) && mode != JpaRefresh.ADOPT)) {
+            if (isAssigned(attribute) || (isVersion(attribute) && !adopts)) {
                 return;
             }
             Object old = attribute.get(current);

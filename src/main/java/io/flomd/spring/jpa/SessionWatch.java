@@ -1,4 +1,4 @@
-package io.flomd.spring;
+package io.flomd.spring.jpa;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The starter's state for one Hibernate session, which it updates and checks at each flush. It forgets an entity that
  * has left the session. Like the session, it is not thread-safe.
  */
-final class SessionWatch implements SessionEventListener {
+public final class SessionWatch implements SessionEventListener {
     private static final long serialVersionUID = 1L;
     private static final String PROPERTY = "io.flomd.session-watch";
 
@@ -39,11 +39,11 @@ final class SessionWatch implements SessionEventListener {
         this.session = session;
     }
 
-    static boolean supports(EntityManager manager) {
+    public static boolean supports(EntityManager manager) {
         return manager.getDelegate() instanceof SessionImplementor;
     }
 
-    static SessionWatch of(EntityManager manager) {
+    public static SessionWatch of(EntityManager manager) {
         if (manager.getProperties().get(PROPERTY) instanceof SessionWatch known) {
             return known;
         }
@@ -54,7 +54,7 @@ final class SessionWatch implements SessionEventListener {
     }
 
     /** Makes {@link #hasWritten} cover later transactions too. Hibernate forgets a write when its transaction ends. */
-    void rememberWrites() {
+    public void rememberWrites() {
         remembersWrites = true;
     }
 
@@ -69,7 +69,7 @@ final class SessionWatch implements SessionEventListener {
     }
 
     /** Sets or removes the action that follows each flush. */
-    void afterFlush(@Nullable Runnable action) {
+    public void afterFlush(@Nullable Runnable action) {
         afterFlush = action;
     }
 

@@ -1,4 +1,4 @@
-package io.flomd.spring;
+package io.flomd.spring.jpa;
 
 import java.util.ArrayList;
 import java.util.Arrays;

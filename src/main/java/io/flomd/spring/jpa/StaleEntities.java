@@ -1,4 +1,4 @@
-package io.flomd.spring;
+package io.flomd.spring.jpa;
 
 import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.springframework.dao.OptimisticLockingFailureException;
  * would be simpler, but would detach the caller's entities, so that later changes to them would be lost. JPA cannot
  * list a context's entities, so this class and its helpers use Hibernate's SPI.
  */
-final class StaleEntities {
+public final class StaleEntities {
     /** The number of comparisons after which a large session is compared only in part. A batch has quadratic cost. */
     static final int MAX_COMPARISONS = 100_000;
 
@@ -30,19 +30,20 @@ final class StaleEntities {
     private final EntityManager manager;
     private final SessionImplementor session;
     private final PersistenceContext context;
-    private final JpaRefresh mode;
+    private final boolean adopts;
     private final Consumer<String> obstacles;
 
     /**
      * Prepares one refresh.
      *
+     * @param adopts whether new versions and deletions are adopted instead of being conflicts
      * @param obstacles receives each reason for which an entity may remain stale
      */
-    StaleEntities(EntityManager manager, JpaRefresh mode, Consumer<String> obstacles) {
+    public StaleEntities(EntityManager manager, boolean adopts, Consumer<String> obstacles) {
         this.manager = manager;
         this.session = (SessionImplementor) manager.getDelegate();
         this.context = session.getPersistenceContextInternal();
-        this.mode = mode;
+        this.adopts = adopts;
         this.obstacles = obstacles;
     }
 
@@ -51,7 +52,7 @@ final class StaleEntities {
      *
      * @throws OptimisticLockingFailureException if any entity has a conflict, in which case none is refreshed
      */
-    void refresh(@Nullable Object[] arguments) {
+    public void refresh(@Nullable Object[] arguments) {
         if (context.getNumberOfManagedEntities() == 0) {
             return;
         }
@@ -61,12 +62,12 @@ final class StaleEntities {
         }
         SessionWatch watch = SessionWatch.of(manager);
         List<LoadedEntity> stale = new EntityComparison(watch, obstacles).findStale(candidates(watch, arguments));
-        stale.forEach(entity -> entity.requireNoConflict(mode));
+        stale.forEach(entity -> entity.requireNoConflict(adopts));
         CacheMode cacheMode = session.getCacheMode();
         session.setCacheMode(CacheMode.IGNORE);
         try {
             // The order or the hash codes of a collection may depend on the attributes of its elements.
-            stale.forEach(entity -> entity.refreshAttributes(watch, mode));
+            stale.forEach(entity -> entity.refreshAttributes(watch, adopts));
             stale.forEach(entity -> entity.refreshCollections(watch));
             stale.forEach(LoadedEntity::finish);
         } finally {

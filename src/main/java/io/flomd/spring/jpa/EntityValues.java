@@ -1,4 +1,4 @@
-package io.flomd.spring;
+package io.flomd.spring.jpa;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
