@@ -144,4 +144,11 @@ public @interface Locked {
 
     /** What happens if the lock is lost while the method runs. */
     OnLost onLost() default OnLost.INTERRUPT;
+
+    /**
+     * What this method does with JPA entities that were read before the lock: {@code safe}, {@code adopt} or
+     * {@code off}, as described in {@link JpaRefresh}. The choice covers all of the caller's entities, including those
+     * that the method does not use. By default, {@code flom.client.jpa-refresh} applies.
+     */
+    String jpaRefresh() default "";
 }

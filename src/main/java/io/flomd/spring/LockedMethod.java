@@ -94,6 +94,9 @@ final class LockedMethod {
     /** Null if the method runs at every call. */
     final @Nullable OncePer once;
 
+    /** Null if the application's setting applies. */
+    final @Nullable JpaRefresh jpaRefresh;
+
     private final ConfigurableBeanFactory beans;
     private final Method method;
     private final List<LockedName> names = new ArrayList<>();
@@ -124,6 +127,7 @@ final class LockedMethod {
             this.wait = given != null ? given : onBusy == Locked.OnBusy.SKIP ? Duration.ZERO : DEFAULT_WAIT;
             this.hold = duration("holdFor", locked.holdFor());
             this.keep = duration("keepFor", locked.keepFor());
+            this.jpaRefresh = readJpaRefresh();
             checkCall();
             checkResult(method.getReturnType());
             // Build a sample request now, so that invalid values fail at startup instead of at each call.
@@ -184,6 +188,21 @@ final class LockedMethod {
             read = read.inZone(StringUtils.parseTimeZoneString(zones.get(0)).toZoneId());
         }
         return overdue == null ? read : read.overdueAfter(overdue);
+    }
+
+    private @Nullable JpaRefresh readJpaRefresh() {
+        String text = resolve(locked.jpaRefresh()).strip();
+        if (text.isEmpty()) {
+            return null;
+        }
+        // YAML reads an unquoted off as false, which is what a placeholder then yields.
+        String name = text.equals("false") ? "off" : text;
+        for (JpaRefresh mode : JpaRefresh.values()) {
+            if (mode.name().equalsIgnoreCase(name)) {
+                return mode;
+            }
+        }
+        throw new IllegalArgumentException("jpaRefresh '" + text + "' is not safe, adopt or off");
     }
 
     /** Rejects methods that a proxy cannot intercept. */

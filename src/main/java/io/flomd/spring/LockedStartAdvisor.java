@@ -20,7 +20,7 @@ final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
     private final transient LockedMethods methods;
 
     LockedStartAdvisor(LockedMethods methods, Environment environment) {
-        super(new Start(LockedTransactions.hasJpa() ? new PersistenceContexts(environment) : null));
+        super(new Start(methods, LockedTransactions.hasJpa() ? new PersistenceContexts(environment) : null));
         this.methods = methods;
         setClassFilter(methods);
         setOrder(LOWEST_PRECEDENCE);
@@ -31,7 +31,7 @@ final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
         return methods.find(method, target) != null;
     }
 
-    private record Start(@Nullable PersistenceContexts contexts) implements MethodInterceptor {
+    private record Start(LockedMethods methods, @Nullable PersistenceContexts contexts) implements MethodInterceptor {
         @Override
         public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
             ThreadLocks.Call call = ThreadLocks.innermostCall();
@@ -40,13 +40,19 @@ final class LockedStartAdvisor extends StaticMethodMatcherPointcutAdvisor {
             }
             try {
                 call.onMethodStart(TransactionWatch.active());
-                if (contexts != null && call.hasNewLock) {
-                    contexts.refresh(invocation.getMethod(), invocation.getArguments());
+                if (contexts != null) {
+                    contexts.refresh(call, choiceOf(invocation), invocation.getMethod(), invocation.getArguments());
                 }
                 return invocation.proceed();
             } finally {
                 call.onMethodEnd();
             }
+        }
+
+        private @Nullable JpaRefresh choiceOf(MethodInvocation invocation) {
+            Object target = invocation.getThis();
+            LockedMethod locked = target == null ? null : methods.find(invocation.getMethod(), target.getClass());
+            return locked == null ? null : locked.jpaRefresh;
         }
     }
 }

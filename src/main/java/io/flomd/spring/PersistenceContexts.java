@@ -34,12 +34,12 @@ final class PersistenceContexts {
 
     private record Warning(Method method, String obstacle) {}
 
-    private final JpaRefresh mode;
+    private final JpaRefresh defaultMode;
     private final Set<Warning> warned = ConcurrentHashMap.newKeySet();
 
     /** Reads its one property itself, because an application with its own client need not bind the others. */
     PersistenceContexts(Environment environment) {
-        this.mode = Binder.get(environment)
+        this.defaultMode = Binder.get(environment)
                 .bind(FlomClientProperties.PREFIX + ".jpa-refresh", JpaRefresh.class)
                 .orElseGet(() -> JpaRefresh.SAFE);
     }
@@ -66,8 +66,18 @@ final class PersistenceContexts {
         return HAS_HIBERNATE && SessionWatch.supports(manager);
     }
 
-    void refresh(Method method, @Nullable Object[] arguments) {
+    /**
+     * Refreshes the contexts, unless earlier calls have done so for all locks of this call.
+     *
+     * @param choice the method's own mode, or null for the application's
+     */
+    void refresh(ThreadLocks.Call call, @Nullable JpaRefresh choice, Method method, @Nullable Object[] arguments) {
+        if (!call.needsRefresh()) {
+            return;
+        }
+        JpaRefresh mode = choice == null ? defaultMode : choice;
         if (mode == JpaRefresh.OFF) {
+            call.onRefreshSkipped();
             return;
         }
         Consumer<String> obstacles = obstacle -> warn(method, obstacle);

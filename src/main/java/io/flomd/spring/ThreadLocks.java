@@ -7,10 +7,12 @@ import io.flomd.client.LockRequest;
 import io.flomd.client.LossInterrupt;
 import io.flomd.client.ThreadHold;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,9 @@ final class ThreadLocks {
     /** Open transactions that use locks, innermost last. */
     private final List<Transaction> transactions = new ArrayList<>(1);
 
+    /** Locks that a call has taken without a refresh. The set is weak, because an outer call may run indefinitely. */
+    private final Set<ThreadHold> unrefreshed = Collections.newSetFromMap(new WeakHashMap<>(2));
+
     private ThreadLocks() {}
 
     /** A call of a {@link Locked} method. */
@@ -46,7 +51,7 @@ final class ThreadLocks {
         final long beginNanos = System.nanoTime();
 
         /** Whether a lock is new to the thread's calls and transactions, so that what they have read may be stale. */
-        final boolean hasNewLock;
+        private final boolean hasNewLock;
 
         private final FlomClient client;
         private final LockRequest request;
@@ -86,6 +91,16 @@ final class ThreadLocks {
                             .noneMatch(one -> one.uses.contains(new Use<>(lock, request.mode()))));
             used.forEach(lock -> lock.enter(request.mode()));
             this.token = ThreadHold.recordOf(client).token(used);
+        }
+
+        /** Whether what the thread has read may be older than one of this call's locks. */
+        boolean needsRefresh() {
+            return hasNewLock || used.stream().anyMatch(unrefreshed::contains);
+        }
+
+        /** Leaves the refresh to each later call that reuses one of this call's locks. */
+        void onRefreshSkipped() {
+            unrefreshed.addAll(owned);
         }
 
         boolean isHeld() {

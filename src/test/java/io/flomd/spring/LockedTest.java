@@ -619,6 +619,15 @@ class LockedTest {
                 .withMessageContaining("nameless(): the path of [orders, ] must not have an empty level");
     }
 
+    @Test
+    void refusesUnknownJpaRefresh() {
+        class Unknown {
+            @Locked(value = "x", jpaRefresh = "sometimes")
+            public void unknown() {}
+        }
+        assertRefused(Unknown.class, "jpaRefresh 'sometimes' is not safe, adopt or off");
+    }
+
     private void assertRefused(Class<?> type, String why) {
         LockedMethods methods = new LockedMethods(beans);
         assertThatIllegalArgumentException()

@@ -88,7 +88,7 @@ final class LoadedEntity {
         if (isWriteRejected && !adopts && !entry.isReadOnly()) {
             throw conflict(
                     "was read by the caller and then " + (isDeleted ? "deleted" : "changed") + " in the database",
-                    "read the entity only inside the lock, or see flom.client.jpa-refresh");
+                    "read the entity only inside the lock");
         }
     }
 
@@ -97,7 +97,8 @@ final class LoadedEntity {
                 entry.getEntityName(),
                 entry.getId(),
                 "@Locked: " + name() + " " + what + " before the lock was acquired, so the method was not run; "
-                        + remedy,
+                        + remedy
+                        + ". If the transaction's own bulk statement is the cause, detach the entity after that statement. See also @Locked(jpaRefresh) for this method, and flom.client.jpa-refresh for all methods",
                 null);
     }
 

@@ -50,6 +50,11 @@ final class JpaApplication implements AutoCloseable {
             return work.get();
         }
 
+        @Locked(value = "/jpa/#{#name}", jpaRefresh = "${own-mode:off}")
+        public <T> T callWithOwnMode(Object name, Supplier<T> work) {
+            return work.get();
+        }
+
         @Locked(value = "/jpa/brief", holdFor = "3s")
         public void brief() {}
     }

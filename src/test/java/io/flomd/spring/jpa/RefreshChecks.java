@@ -20,6 +20,7 @@ import org.hibernate.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.orm.ObjectOptimisticLockingFailureException;
@@ -39,6 +40,17 @@ class RefreshChecks {
     private void useMode(String mode) {
         app.close();
         app = new JpaApplication(Map.of("flom.client.jpa-refresh", mode));
+    }
+
+    private void useModes(String ofApplication, String ofMethod) {
+        app.close();
+        app = new JpaApplication(Map.of("flom.client.jpa-refresh", ofApplication, "own-mode", ofMethod));
+    }
+
+    private static void assertConflict(Runnable call) {
+        assertThatExceptionOfType(ObjectOptimisticLockingFailureException.class)
+                .isThrownBy(call::run)
+                .withMessageContainingAll("@Locked(jpaRefresh)", "bulk statement");
     }
 
     /** Runs the work in a transaction that has read the first cart with its collections. */
@@ -119,6 +131,87 @@ class RefreshChecks {
         assertThatExceptionOfType(RuntimeException.class)
                 .isThrownBy(() -> useMode("sometimes"))
                 .withStackTraceContaining("flom.client.jpa-refresh");
+    }
+
+    @Test
+    void refusesUnknownModeOfAMethodAtStartup() {
+        assertThatExceptionOfType(RuntimeException.class)
+                .isThrownBy(() -> useModes("safe", "sometimes"))
+                .withStackTraceContaining("jpaRefresh 'sometimes' is not safe, adopt or off");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"adopt, 99", "ADOPT, 99", "off, 100", "false, 100"})
+    void oneMethodMayBeMoreLenientThanTheApplication(String mode, int balance) {
+        useModes("safe", mode);
+        withCart(cart -> {
+            app.other.execute(WITHDRAWAL);
+            assertConflict(app::lock);
+            assertThat(app.locks.callWithOwnMode("own", () -> cart.account.balance))
+                    .isEqualTo(balance);
+        });
+    }
+
+    @Test
+    void oneMethodMayBeStricterThanTheApplication() {
+        useModes("off", "safe");
+        withCart(cart -> {
+            app.other.execute(WITHDRAWAL);
+            app.lock();
+            assertConflict(() -> app.locks.callWithOwnMode("own", () -> null));
+        });
+    }
+
+    @Test
+    void refreshesUnderAReusedLockOnlyIfTheFirstCallDidNot() {
+        withCart(cart -> {
+            app.other.execute("update cart set total = 5");
+            assertThat(app.locks.callWithOwnMode("earlier", () -> cart.total)).isZero();
+            assertThat(app.locks.call("earlier", () -> cart.total)).isEqualTo(5);
+
+            app.other.execute("update cart set total = 6");
+            assertThat(app.locks.callWithOwnMode("outer", () -> app.locks.call("outer", () -> cart.total)))
+                    .isEqualTo(6);
+
+            app.locks.call("compared", () -> null);
+            app.locks.callWithOwnMode("compared", () -> null);
+            assertThat(app.statementsOf(() -> app.locks.call("compared", () -> null)))
+                    .isZero();
+        });
+    }
+
+    @Test
+    void ownBulkDeletionIsAConflictUntilTheEntityIsDetached() {
+        app.inTransaction(() -> {
+            Coupon coupon = app.entities.find(Coupon.class, 1L);
+            app.entities.createQuery("delete from coupon").executeUpdate();
+            assertConflict(app::lock);
+            app.entities.detach(coupon);
+            app.lock();
+        });
+        assertThat(app.stored("select id from coupon")).isEmpty();
+    }
+
+    @Test
+    void changeOfABulkDeletedEntityFailsEvenIfTheMethodComparesNothing() {
+        assertThatExceptionOfType(OptimisticLockingFailureException.class)
+                .isThrownBy(() -> app.inTransaction(() -> {
+                    Coupon coupon = app.entities.find(Coupon.class, 1L);
+                    app.entities.createQuery("delete from coupon").executeUpdate();
+                    app.locks.callWithOwnMode("own", () -> coupon.uses++);
+                }))
+                .withMessageNotContaining("@Locked");
+    }
+
+    @Test
+    void changeAfterOwnBulkUpdateIsAConflictUnlessTheMethodComparesNothing() {
+        withCart(cart -> {
+            app.entities.createQuery("update cart set total = 5").executeUpdate();
+            cart.total = 7;
+            assertConflict(app::lock);
+            app.locks.callWithOwnMode("own", () -> null);
+        });
+        assertThat(app.stored("select total from cart order by id")).isEqualTo("7,5");
     }
 
     @Test
