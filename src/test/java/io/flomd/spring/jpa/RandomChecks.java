@@ -29,6 +29,8 @@ class RandomChecks {
         List<String> violations = new ArrayList<>();
         int conflicts = 0;
         int successes = 0;
+        int bulkDeletions = 0;
+        int bulkRefusals = 0;
         try (JpaApplication application = new JpaApplication(Map.of())) {
             for (long seed : only == null ? LongStream.range(0, SEEDS).toArray() : new long[] {only}) {
                 Outcome plain = new RandomProgram(application, seed, false, hasOtherUser).run();
@@ -36,6 +38,8 @@ class RandomChecks {
                 Outcome locked = program.run();
                 conflicts += plain.isConflict() ? 1 : 0;
                 successes += locked.failure().isEmpty() ? 1 : 0;
+                bulkDeletions += program.bulkDeletions;
+                bulkRefusals += program.bulkRefusals;
                 if (!isAllowed.test(plain, locked)) {
                     violations.add("%n-Dseed=%d: %s%nwithout locks: %s%nwith locks: %s"
                             .formatted(seed, program.trace, plain, locked));
@@ -44,11 +48,18 @@ class RandomChecks {
             assertThat(application.warnings()).isEmpty();
         }
         System.out.printf(
-                "%s: %d violations, %d conflicts without locks, %d successes with locks%n",
-                hasOtherUser ? "Two users" : "One user", violations.size(), conflicts, successes);
+                "%s: %d violations, %d conflicts without locks, %d successes with locks, %d bulk deletions, %d refusals for them%n",
+                hasOtherUser ? "Two users" : "One user",
+                violations.size(),
+                conflicts,
+                successes,
+                bulkDeletions,
+                bulkRefusals);
         assertThat(violations.stream().limit(3)).isEmpty();
         if (only == null) {
             assertThat(successes).isGreaterThan(SEEDS / 10);
+            assertThat(bulkDeletions).isGreaterThan(SEEDS / 4);
+            assertThat(bulkRefusals).isGreaterThan(SEEDS / 10);
             assertThat(conflicts).isGreaterThanOrEqualTo(hasOtherUser ? SEEDS / 20 : 0);
         }
     }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.hibernate.StaleStateException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.orm.ObjectOptimisticLockingFailureException;
 
 /**
  * One run of random JPA operations. Runs with the same seed make the same choices, with or without locked calls. An
@@ -57,7 +58,19 @@ final class RandomProgram {
 
     private record Operation(String name, Runnable action) {}
 
+    private record Row(String entityName, Object id) {}
+
     final List<String> trace = new ArrayList<>();
+
+    /** The number of rows that bulk statements have deleted. */
+    int bulkDeletions;
+
+    /** The number of locked calls that were refused because of those rows. */
+    int bulkRefusals;
+
+    /** The rows that bulk statements have deleted, and whose entities were not detached. */
+    private final Set<Row> leftManaged = new HashSet<>();
+
     private final JpaApplication application;
     private final EntityManager entities;
     private final SplittableRandom random;
@@ -133,11 +146,38 @@ final class RandomProgram {
         }
         if (random.nextBoolean() && hasLocks) {
             trace.add("LOCK");
-            application.locked(this::requireFreshCarts);
+            lock();
         }
         if (random.nextBoolean() && !secondHalves.isEmpty()) {
             trace.add("second half");
             secondHalves.remove(0).run();
+        }
+    }
+
+    /** Makes a locked call. If the program's own bulk deletion is reported, it calls a method that compares nothing. */
+    private void lock() {
+        try {
+            application.locked(this::requireFreshCarts);
+        } catch (ObjectOptimisticLockingFailureException e) {
+            if (!leftManaged.contains(new Row(e.getPersistentClassName(), e.getIdentifier()))) {
+                throw e;
+            }
+            bulkRefusals++;
+            trace.add("LOCK without a refresh");
+            application.locks.callWithOwnMode("off" + bulkRefusals, () -> null);
+        }
+    }
+
+    private void deleteInBulk(Object entity, long id, boolean detaches) {
+        String name = entity.getClass().getName();
+        int rows = entities.createQuery("delete from " + name + " where id = :id")
+                .setParameter("id", id)
+                .executeUpdate();
+        bulkDeletions += rows;
+        if (detaches) {
+            entities.detach(entity);
+        } else if (rows > 0) {
+            leftManaged.add(new Row(name, id));
         }
     }
 
@@ -170,6 +210,9 @@ final class RandomProgram {
                 on("check version", Account.class, id, account -> entities.lock(account, LockModeType.OPTIMISTIC)),
                 on("use coupon", Coupon.class, id, coupon -> later(coupon.uses + 1, uses -> coupon.uses = uses)),
                 on("remove coupon", Coupon.class, id, entities::remove),
+                on("bulk-delete coupon", Coupon.class, id, coupon -> deleteInBulk(coupon, id, false)),
+                on("bulk-delete and detach coupon", Coupon.class, id, coupon -> deleteInBulk(coupon, id, true)),
+                on("bulk-delete line", Line.class, id, line -> deleteInBulk(line, id, false)),
                 on("merge coupon", Coupon.class, id, coupon -> {
                     entities.detach(coupon);
                     coupon.uses = number;
