@@ -27,6 +27,9 @@ const { startTimeout } = require('./time.js');
 const MAX_RESPONSE_LENGTH = 16 << 20;
 const MISDIRECTED_REQUEST = 421;
 const UNKNOWN_HOST = 'the server does not accept this host name (status 421); add it to flom.http.allowed-hosts';
+const NOT_TLS = 'the answer is not TLS; check the port, or use http:// if the server has no certificate';
+// How the releases of OpenSSL report a handshake that is answered in another protocol.
+const NOT_TLS_REASONS = /wrong version number|unknown protocol|packet length too long/;
 
 /** One address and its idle connections. */
 class Server {
@@ -85,6 +88,8 @@ class Server {
       if (!signal?.aborted) this.distrust();
       // The server may have closed the idle connection.
       if (request.reusedSocket && (code === 'ECONNRESET' || code === 'EPIPE')) return this.exchange(exchange);
+      if (!request.reusedSocket && NOT_TLS_REASONS.test(message))
+        return { status: 0, failure: NOT_TLS, untrusted: true };
       return { status: 0, failure: message || code, untrusted: /CERT|UNABLE_TO_VERIFY/.test(code ?? '') };
     } finally {
       cancelTimeout();

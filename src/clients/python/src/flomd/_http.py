@@ -35,7 +35,14 @@ MISDIRECTED_REQUEST = 421
 SERVICE_UNAVAILABLE = 503
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
 UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
+NOT_TLS = "the answer is not TLS; check the port, or use http:// if the server has no certificate"
+# How the releases of OpenSSL report a handshake that is answered in another protocol.
+_NOT_TLS_REASONS = ("WRONG_VERSION_NUMBER", "UNKNOWN_PROTOCOL", "PACKET_LENGTH_TOO_LONG", "RECORD_LAYER_FAILURE")
 _SOCKET_TIMEOUT = re.compile(r"timed out|.*The \w+ operation timed out")
+
+
+class _NotTlsError(OSError):
+    """The handshake was answered in another protocol."""
 
 
 class Server:
@@ -57,7 +64,13 @@ class Server:
     def connect(self, timeout: float) -> socket.socket:
         plain = socket.create_connection(self._address, timeout)
         plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        return self._tls.wrap_socket(plain, server_hostname=self._address[0]) if self._tls else plain
+        try:
+            return self._tls.wrap_socket(plain, server_hostname=self._address[0]) if self._tls else plain
+        except ssl.SSLError as error:
+            # The attribute 'reason' is empty for a code that is newer than Python, so this reads the text.
+            if any(reason in str(error).upper().replace(" ", "_") for reason in _NOT_TLS_REASONS):
+                raise _NotTlsError(NOT_TLS) from None
+            raise
 
     def message(self, method: str, path: str, headers: str, parameters: Json | None = None) -> bytes:
         body = ""
@@ -175,7 +188,7 @@ class Transport:
                 if _is_time_limit(error):
                     raise
                 status, failure = 0, str(error) or repr(error)
-                permanent += isinstance(error, ssl.SSLCertVerificationError)
+                permanent += isinstance(error, (ssl.SSLCertVerificationError, _NotTlsError))
             else:
                 answer = parse(content)
                 if status == MISDIRECTED_REQUEST:
