@@ -13,6 +13,7 @@ from pathlib import Path
 import scenarios
 import scenarios_of_languages
 import scenarios_of_leases
+import scenarios_of_outages
 import scenarios_of_packages
 import scenarios_of_restarts
 import scenarios_of_workers
@@ -23,6 +24,7 @@ from stage import SCENARIOS, Scenario, Stage
 MODULES = (
     scenarios_of_restarts,
     scenarios_of_leases,
+    scenarios_of_outages,
     scenarios,
     scenarios_of_languages,
     scenarios_of_packages,

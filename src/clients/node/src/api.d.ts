@@ -20,6 +20,11 @@ export interface ClientOptions {
    * preserves the client's address and port.
    */
   crashDetection?: boolean;
+  /**
+   * How many calls may wait for a server once an outage is older than their wait time. Further calls reject with an
+   * `UnavailableError`. Calls that search for more than 30 seconds are exempt. Defaults to 3, and may be 0.
+   */
+  maxOutageWaiters?: number;
 }
 
 export interface LockOptions {

@@ -52,6 +52,7 @@ class Client {
       timeoutMs = 10_000,
       name,
       crashDetection = false,
+      maxOutageWaiters,
       ...unknown
     } = options;
     rejectUnknown(unknown);
@@ -66,6 +67,7 @@ class Client {
       token,
       caFile ? readAuthorities(caFile) : undefined,
       Math.min(ttlMs / 6, timeoutMs, MAX_RESPONSE_MS),
+      maxOutageWaiters,
     );
     this.#service = new Service(transport, {
       ttlMs,

@@ -3,6 +3,7 @@
 const { clearTimeout, setTimeout } = require('./builtins.js').timers;
 const { DeadlockError, LockBusyError, LockLostError, RefusedError, UnavailableError, quote } = require('./errors.js');
 const { Claim } = require('./lease.js');
+const { MAX_SHORT_WAIT_MS } = require('./outage.js');
 const { Deadline, SAFETY_MARGIN, backoffMs, clocks, duration } = require('./time.js');
 
 /**
@@ -24,12 +25,17 @@ const { Deadline, SAFETY_MARGIN, backoffMs, clocks, duration } = require('./time
 // the time is halved until the server accepts it.
 const MAX_WAIT_MS = 24 * 3_600_000;
 const MIN_PAUSE_MS = 20;
+// How long a request fails before that is worth a warning.
+const QUIET_MS = 2000;
 
 /** Sends a request, and repeats it whenever it is woken. Only a response grants the lock, never an event. */
 class Request extends Claim {
   #waitEnd;
   #searchEnd;
   /** @type {Deadline | undefined} */
+  #retryEnd;
+  /** @type {Deadline | undefined} */
+  #quietEnd;
   #outage;
   /** @type {Lease | undefined} */
   #lease;
@@ -50,6 +56,7 @@ class Request extends Claim {
     super(quote(terms.resource.resource));
     this.service = service;
     this.terms = terms;
+    this.#outage = service.transport.outage;
     this.#waitEnd = new Deadline(terms.waitMs);
     this.#searchEnd = new Deadline(service.searchMs);
   }
@@ -63,9 +70,14 @@ class Request extends Claim {
   async run(signal) {
     signal.addEventListener('abort', () => this.wake());
     try {
+      const searchMs = Math.max(this.service.timeoutMs, Math.min(this.terms.waitMs, this.service.searchMs));
+      if (this.#outage.enter(this, searchMs)) {
+        await Promise.race([this.service.probe(), this.#nextWake()]);
+        signal.throwIfAborted();
+      }
       for (let isFirst = true; ; isFirst = false) {
         const since = clocks.monotonic();
-        const woken = new Promise((resolve) => (this.wake = () => resolve(undefined)));
+        const woken = this.#nextWake();
         const attempt = () => this.#ask(signal, since).catch((error) => this.#recover(error, since));
         const result = await (isFirst ? this.service.inTurn(this.label, attempt) : attempt());
         if (typeof result !== 'number') return result;
@@ -81,7 +93,19 @@ class Request extends Claim {
           () => {},
         );
       throw signal.aborted ? signal.reason : error;
+    } finally {
+      this.#outage.leave(this);
     }
+  }
+
+  #nextWake() {
+    return new Promise((resolve) => (this.wake = () => resolve(undefined)));
+  }
+
+  /** From now on, the request outlasts an outage for its whole wait time, so it may no longer be short. */
+  #noteAnswer() {
+    this.#hasReachedServer = true;
+    if (this.terms.waitMs > MAX_SHORT_WAIT_MS) this.#outage.leave(this);
   }
 
   /** @param {number} holdMs */
@@ -101,7 +125,7 @@ class Request extends Claim {
     if (!this.#lease) {
       const registered = await this.service.register(this, since);
       this.#lease = registered.lease;
-      this.#hasReachedServer ||= registered.isNew;
+      if (registered.isNew) this.#noteAnswer();
     }
     const lease = this.#lease;
     if (this.#releasesOrphans) await lease.releaseOrphans({ signal, since });
@@ -110,8 +134,8 @@ class Request extends Claim {
     this.hold = this.holdDeadline(this.terms.holdMs);
     this.isOvertaken = false;
     const answer = await lease.send('PUT', `/locks/${this.number}`, this.#parameters(lease), { signal, since });
-    this.#hasReachedServer = true;
-    this.#outage = undefined;
+    this.#noteAnswer();
+    this.#retryEnd = undefined;
     this.#hasWarned = false;
     if (answer.state === 'waiting') return Math.max(Math.min(this.#leftMs(), MAX_WAIT_MS), MIN_PAUSE_MS);
     if (answer.state !== 'held') throw new RefusedError(`unexpected response: ${quote(answer)}`);
@@ -213,15 +237,30 @@ class Request extends Claim {
    * @param {number} since
    */
   #endure(failure, since) {
-    this.#outage ??= new Deadline(this.service.timeoutMs - (clocks.monotonic() - since));
-    if (this.#outage.passed) {
-      if (this.#waitEnd.passed || (!this.#hasReachedServer && this.#searchEnd.passed))
-        throw new UnavailableError(failure.message, failure);
-      if (!this.#hasWarned && !this.#lease?.validity.isPromised)
-        process.emitWarning(`still waiting for ${this.label}: ${failure.message}`, 'FlomdWarning');
-      this.#hasWarned = true;
+    if (!this.#retryEnd) {
+      const began = new Deadline(since - clocks.monotonic());
+      this.#retryEnd = began.plus(this.service.timeoutMs);
+      // A server that states a problem may be draining, and about to promise its restart.
+      this.#quietEnd = began.plus(failure.type ? this.service.timeoutMs : QUIET_MS);
     }
+    const searchMs = this.#hasReachedServer ? Infinity : this.#searchEnd.remainingMs;
+    const remainingMs = Math.max(this.#retryEnd.remainingMs, Math.min(this.#waitEnd.remainingMs, searchMs));
+    if (remainingMs <= 0) throw new UnavailableError(failure.message, failure);
+    if (failure instanceof UnavailableError && this.#quietEnd?.passed) this.#warn(failure, remainingMs);
     return backoffMs(this.#failures++);
+  }
+
+  /**
+   * @param {UnavailableError} failure
+   * @param {number} remainingMs
+   */
+  #warn(failure, remainingMs) {
+    if (this.#hasWarned || this.#lease?.validity.isPromised) return;
+    this.#hasWarned = true;
+    if (!this.#outage.claimWarning()) return;
+    const limit =
+      remainingMs === Infinity ? 'without a time limit' : `for up to ${Math.ceil(remainingMs / 1000)} s more`;
+    process.emitWarning(`still waiting for ${this.label}: ${failure.message}; retrying ${limit}`, 'FlomdWarning');
   }
 }
 

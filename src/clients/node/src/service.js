@@ -1,12 +1,13 @@
 'use strict';
 
+const { FlomdError } = require('./errors.js');
 const { Keeper } = require('./keeper.js');
 const { Lease } = require('./lease.js');
 const { duration } = require('./time.js');
 
 /**
  * @import { Claim } from './lease.js'
- * @import { Transport } from './transport.js'
+ * @import { SendOptions, Transport } from './transport.js'
  */
 
 /** What the locks of one client share. It owns the lease, and replaces it when it has ended. */
@@ -15,6 +16,8 @@ class Service {
   #lease;
   /** @type {Promise<Lease> | undefined} */
   #opening;
+  /** @type {Promise<void> | undefined} */
+  #probing;
   /** @type {Map<string, Promise<unknown>>} */
   #turns = new Map();
   #name;
@@ -55,11 +58,38 @@ class Service {
   /** @param {number} since */
   async #open(since) {
     try {
-      const lease = new Lease(this.transport, this.ttlMs);
-      await lease.send('POST', '', { ttl: duration(this.ttlMs), name: this.#name }, { since });
-      return (this.#lease = lease);
+      return (this.#lease = await this.#newLease({ since }));
     } finally {
       this.#opening = undefined;
+    }
+  }
+
+  /** @param {SendOptions} options */
+  async #newLease(options) {
+    const lease = new Lease(this.transport, this.ttlMs);
+    await lease.send('POST', '', { ttl: duration(this.ttlMs), name: this.#name }, options);
+    return lease;
+  }
+
+  /**
+   * Tries each server once for a surplus call, and rejects if the outage continues. Concurrent calls share one probe.
+   * It bypasses the queues of the waiters. It opens a spare lease, which expires unused, because even a node without a
+   * quorum would answer a query.
+   */
+  async probe() {
+    await (this.#probing ??= this.#sendProbe());
+    const { outage } = this.transport;
+    if (outage.failure) throw outage.rejection(outage.failure);
+  }
+
+  async #sendProbe() {
+    try {
+      await this.#newLease({ urgent: true });
+    } catch (error) {
+      // The transport records the outcome.
+      if (!(error instanceof FlomdError)) throw error;
+    } finally {
+      this.#probing = undefined;
     }
   }
 

@@ -5,7 +5,7 @@ import { Client } from './api.js';
  * semaphore or a pool, or with `keepMs` or `priority`, is rejected with a `TypeError`.
  */
 export class FakeClient extends Client {
-  constructor(options?: { name?: string });
+  constructor(options?: { name?: string; maxOutageWaiters?: number });
   /** Lets another client hold this lock until {@link makeFree}. Throws a `LockBusyError` if it is held. */
   makeBusy(name: string, holder?: { client?: string; reason?: string }): void;
   /** Releases the lock that {@link makeBusy} has taken. */

@@ -2,6 +2,7 @@
 
 const { Client, SERVICE, describeProcess, rejectUnknown } = require('./client.js');
 const { MemoryTransport } = require('./memory.js');
+const { Outage } = require('./outage.js');
 const { Service } = require('./service.js');
 
 /** @import * as api from './testing-api.js' */
@@ -15,10 +16,11 @@ class FakeClient extends Client {
   #table;
   #service;
 
-  /** @param {{ name?: string }} [options] */
-  constructor({ name = describeProcess(), ...unknown } = {}) {
+  /** @param {{ name?: string, maxOutageWaiters?: number }} [options] */
+  constructor({ name = describeProcess(), maxOutageWaiters, ...unknown } = {}) {
     rejectUnknown(unknown);
     const table = new MemoryTransport(name, (number) => service.lease?.waiting.get(number)?.wake());
+    table.outage = new Outage(maxOutageWaiters);
     /** @type {Service} */
     const service = new Service(table, { ttlMs: 30_000, timeoutMs: 10_000, searchMs: 0, name, crashDetection: false });
     super(undefined, { [SERVICE]: service });

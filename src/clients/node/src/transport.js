@@ -1,6 +1,7 @@
 'use strict';
 
 const { RefusedError, UnavailableError, errorOf } = require('./errors.js');
+const { Outage } = require('./outage.js');
 const { MISDIRECTED_REQUEST, Server } = require('./server.js');
 const { clocks } = require('./time.js');
 
@@ -18,10 +19,11 @@ const { clocks } = require('./time.js');
  * @property {Deadline} [deadline] when the caller needs the answer. Attempts become shorter as it approaches
  * @property {number} [promise] the highest promise that the client has given up
  * @property {AbortSignal} [signal]
+ * @property {boolean} [urgent] whether the request bypasses the queue
  * @property {boolean} [background] whether the request bypasses the queue, and lets the program exit
  */
 
-// The renewer and the event stream have one further connection each.
+// The renewer, the event stream and the probe during an outage have one further connection each.
 const MAX_CONNECTIONS = 8;
 // The share of the timeout that a server has for its answer, however close the deadline is.
 const MIN_TIMEOUT_SHARE = 0.2;
@@ -37,7 +39,7 @@ class Transport {
   /** @type {(() => void)[]} */
   #queue = [];
   /** @type {{ time: number, message: string, problem?: Problem }} */
-  #outage = { time: -Infinity, message: '' };
+  #lastFailure = { time: -Infinity, message: '' };
   /** Counts the times that a server was given up. One that only refuses new work counts if another accepts it. */
   failovers = 0;
   /** The value of `failovers` at the last successful request. */
@@ -48,12 +50,14 @@ class Transport {
    * @param {ClientOptions['token']} token
    * @param {Buffer | undefined} ca
    * @param {number} timeoutMs the longest time that one server may take to answer
+   * @param {number} [maxOutageWaiters]
    */
-  constructor(urls, token, ca, timeoutMs) {
+  constructor(urls, token, ca, timeoutMs, maxOutageWaiters) {
     if (urls.length === 0) throw new TypeError('at least one URL is required');
     this.#servers = urls.map((url) => new Server(url.trim(), ca));
     this.#token = token;
     this.timeoutMs = timeoutMs;
+    this.outage = new Outage(maxOutageWaiters);
   }
 
   /** The servers, in the order in which they are tried. */
@@ -75,12 +79,13 @@ class Transport {
    * @param {SendOptions} [options]
    */
   async send(method, path, secret, parameters, options = {}) {
-    if (options.background) return this.#send(method, path, secret, parameters, options);
+    if (options.background || options.urgent) return this.#send(method, path, secret, parameters, options);
     const { since = clocks.monotonic() } = options;
     if (this.#active++ >= MAX_CONNECTIONS) await new Promise((resolve) => this.#queue.push(() => resolve(undefined)));
     try {
       options.signal?.throwIfAborted();
-      if (this.#outage.time > since) throw new UnavailableError(this.#outage.message, this.#outage.problem);
+      if (this.#lastFailure.time > since)
+        throw new UnavailableError(this.#lastFailure.message, this.#lastFailure.problem);
       return await this.#send(method, path, secret, parameters, options);
     } finally {
       this.#active--;
@@ -100,6 +105,7 @@ class Transport {
     const body = parameters && JSON.stringify(parameters);
     const headers = await this.headers(secret, promise);
     if (body) Object.assign(headers, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) });
+    const began = clocks.monotonic();
     const failures = [];
     let problem;
     let permanent = 0;
@@ -110,10 +116,14 @@ class Transport {
       if (answer && status < 300) {
         if (failures.length > 0) this.failovers++;
         this.recovered = this.failovers;
+        this.outage.end();
         return answer;
       }
       const tooOld = answer?.parameter === 'kind';
-      if (answer && (status < 500 || answer.reason === 'retired') && !tooOld) throw errorOf(answer);
+      if (answer && (status < 500 || answer.reason === 'retired') && !tooOld) {
+        this.outage.end();
+        throw errorOf(answer);
+      }
       if (tooOld || untrusted || status === MISDIRECTED_REQUEST) permanent++;
       problem = answer ?? problem;
       failures.push(`${server.url}: ${tooOld ? TOO_OLD : (failure ?? answer?.detail ?? `status ${status}`)}`);
@@ -122,8 +132,12 @@ class Transport {
       this.#first = (this.#servers.indexOf(server) + 1) % this.#servers.length;
     }
     const message = failures.join('; ');
-    if (permanent === failures.length) throw new RefusedError(message, problem);
-    this.#outage = { time: clocks.monotonic(), message, problem };
+    if (permanent === failures.length) {
+      this.outage.end();
+      throw new RefusedError(message, problem);
+    }
+    this.outage.record(began, message, problem);
+    this.#lastFailure = { time: clocks.monotonic(), message, problem };
     throw new UnavailableError(message, problem);
   }
 

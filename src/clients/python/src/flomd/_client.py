@@ -8,6 +8,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from ._lock import Lock, LockOptions
+from ._outage import DEFAULT_MAX_WAITERS, require_limit
 from ._service import Service
 from ._settings import Services, Settings
 
@@ -34,6 +35,8 @@ class Client:
         crash_detection: Whether the server frees the locks a second after this process has ended, instead of when the
             lease expires. Turn it on only if no child process or database statement can outlive the process, and no
             proxy preserves the client's address and port.
+        max_outage_waiters: How many calls in this process may wait for a server once an outage is older than their
+            wait time. Further calls raise UnavailableError. Calls that search for more than 30 seconds are exempt.
     """
 
     def __init__(
@@ -46,7 +49,9 @@ class Client:
         timeout: float | None = None,
         name: str | None = None,
         crash_detection: bool = False,
+        max_outage_waiters: int = DEFAULT_MAX_WAITERS,
     ) -> None:
+        require_limit(max_outage_waiters)
         search_time = DEFAULT_SEARCH_TIME if timeout is None else 0
         timeout = DEFAULT_TIMEOUT if timeout is None else timeout
         if not (0 < ttl < math.inf and timeout > 0):
@@ -56,7 +61,7 @@ class Client:
         urls = url.split(",") if isinstance(url, str) else list(url)
         ca_file = ca_file or os.environ.get("FLOM_CA_FILE")
         token = os.environ.get("FLOM_TOKEN") if token is None else token
-        settings = Settings(urls, ca_file, token, ttl, timeout, search_time, name, crash_detection)
+        settings = Settings(urls, ca_file, token, ttl, timeout, search_time, name, crash_detection, max_outage_waiters)
         self._service: Callable[[], Service] = Services(settings)
 
     def lock(self, name: str, *more: str, shared: bool = False, **options: Unpack[LockOptions]) -> Lock:

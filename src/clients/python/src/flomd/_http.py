@@ -18,11 +18,12 @@ from urllib.parse import quote, urlsplit
 from ._connection import Connection
 from ._credentials import clean_token, trusting
 from ._errors import FlomdError, RefusedError, UnavailableError, error_of
+from ._outage import Outage
 from ._support import Deadline, log, monotonic
 
 Json = dict[str, Any]
 
-# The renewer and the event stream have one further connection each.
+# The renewer, the event stream and the probe during an outage have one further connection each.
 MAX_CONNECTIONS = 8
 # A server is distant if none of its recent answers was quick. Only then do more connections raise the throughput.
 MAX_DISTANT_CONNECTIONS = 64
@@ -98,13 +99,16 @@ class Transport:
         recovered: The value of ``failovers`` at the last successful request.
     """
 
-    def __init__(self, servers: list[Server], token: str | Callable[[], str] | None, timeout: float) -> None:
+    def __init__(
+        self, servers: list[Server], token: str | Callable[[], str] | None, timeout: float, outage: Outage
+    ) -> None:
+        self.outage = outage
         self.server = servers[0]
         self.timeout = timeout
         self.failures = self.failovers = self.recovered = 0
         self._servers = servers
         self._token = token
-        self._outage: tuple[float, str, Json] = (-math.inf, "", {})
+        self._last_failure: tuple[float, str, Json] = (-math.inf, "", {})
         self._idle: dict[Server, list[Connection]] = {server: [] for server in servers}
         self._permits = [threading.Lock() for _ in range(MAX_DISTANT_CONNECTIONS)]
         self._last_quick_answer = -math.inf
@@ -134,7 +138,7 @@ class Transport:
             return self._send(method, path, self.headers(secret, promise), parameters, deadline)
         # Unlike try and finally, a with statement leaves no gap for an exception from a signal handler.
         with self._permit():
-            when, message, problem = self._outage
+            when, message, problem = self._last_failure
             if when > since:
                 raise UnavailableError(message, problem)
             return self._send(method, path, self.headers(secret, promise), parameters, deadline)
@@ -178,7 +182,7 @@ class Transport:
     def _send(self, method: str, path: str, headers: str, parameters: Json | None, deadline: Deadline | None) -> Json:
         failures: list[str] = []
         problem: Json = {}
-        permanent = 0
+        permanent, began = 0, monotonic()
         first = self._servers.index(self.server)
         for server in self._servers[first:] + self._servers[:first]:
             request = server.message(method, path, headers, parameters)
@@ -199,11 +203,13 @@ class Transport:
                 elif status < 300:
                     self.failovers += bool(failures)
                     self.recovered = self.failovers
+                    self.outage.end()
                     return answer
                 elif answer.get("parameter") == "kind":
                     failure, problem = TOO_OLD, answer
                     permanent += 1
                 elif status < 500 or answer.get("reason") == "retired":
+                    self.outage.end()
                     raise error_of(answer)
                 else:
                     failure, problem = answer.get("detail", f"status {status}"), answer
@@ -214,8 +220,10 @@ class Transport:
             self.server = self._servers[(self._servers.index(server) + 1) % len(self._servers)]
         message = "; ".join(failures)
         if permanent == len(failures):
+            self.outage.end()
             raise RefusedError(message, problem)
-        self._outage = (monotonic(), message, problem)
+        self.outage.record(began, message, problem)
+        self._last_failure = (monotonic(), message, problem)
         raise UnavailableError(message, problem)
 
     def _timeout_before(self, deadline: Deadline | None) -> float:

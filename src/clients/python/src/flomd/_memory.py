@@ -11,6 +11,7 @@ from urllib.parse import quote
 
 from ._errors import FlomdError, error_of
 from ._http import Json, Server, Transport
+from ._outage import Outage
 from ._support import Deadline
 
 
@@ -37,7 +38,7 @@ class MemoryTransport(Transport):
     """Keeps the client's requests by their numbers, and the locks of other clients by their names."""
 
     def __init__(self, wake: Callable[[int], object]) -> None:
-        super().__init__([Server("http://memory.invalid", None)], None, 1)
+        super().__init__([Server("http://memory.invalid", None)], None, 1, Outage())
         self._wake = wake
         self._entries: dict[int | str, _Entry] = {}
         self._mutex = threading.RLock()

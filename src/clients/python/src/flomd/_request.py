@@ -10,6 +10,7 @@ from typing import NamedTuple
 from ._errors import FlomdError, LockBusyError, LockLostError, RefusedError, UnavailableError
 from ._http import Json
 from ._lease import NEVER, Claim, Lease
+from ._outage import MAX_SHORT_WAIT
 from ._service import Service
 from ._support import SAFETY_MARGIN, Deadline, Signal, log, monotonic, pauses
 
@@ -17,6 +18,8 @@ from ._support import SAFETY_MARGIN, Deadline, Signal, log, monotonic, pauses
 # the time is halved until the server accepts it.
 MAX_WAIT = 24 * 3600.0
 MIN_PAUSE = 0.02
+# How long a request fails before that is worth a warning.
+QUIET_TIME = 2.0
 
 
 class Terms(NamedTuple):
@@ -41,7 +44,9 @@ class Request(Claim):
         self._owner = owner
         self._wait_end = NEVER if terms.wait == math.inf else Deadline(terms.wait)
         self._search_end = Deadline(service.search_time)
-        self._outage: Deadline | None = None
+        self._retry_end: Deadline | None = None
+        self._quiet_end = NEVER
+        self._outage = service.transport.outage
         self._has_warned = False
         self._backoff = pauses()
         self._has_reached_server = False
@@ -51,6 +56,40 @@ class Request(Claim):
 
     def run(self) -> Request:
         """Wait for the lock. After any exception, the caller must withdraw the request."""
+        try:
+            try:
+                if self._enter():
+                    self.service.probe(monotonic())
+                return self._wait()
+            finally:
+                self._outage.leave(self)
+        finally:
+            # The exception of a signal handler may have interrupted the first call.
+            self._outage.leave(self)
+
+    async def run_async(self) -> Request:
+        try:
+            try:
+                if self._enter():
+                    await self.service.probe_lanes.call("", self.service.probe)
+                return await self._wait_async()
+            finally:
+                self._outage.leave(self)
+        finally:
+            # The exception of a signal handler may have interrupted the first call.
+            self._outage.leave(self)
+
+    def _enter(self) -> bool:
+        """Count this call with the time for which it would search for a server. Return whether it is surplus."""
+        return self._outage.enter(self, max(self.service.timeout, min(self.terms.wait, self.service.search_time)))
+
+    def _note_answer(self) -> None:
+        """From now on, the request outlasts an outage for its whole wait time, so it may no longer be short."""
+        self._has_reached_server = True
+        if self.terms.wait > MAX_SHORT_WAIT:
+            self._outage.leave(self)
+
+    def _wait(self) -> Request:
         # A SimpleQueue would not do: in Python 3.9, get(timeout=0) sometimes blocks forever.
         woken = Signal()
         self.wake = woken.set
@@ -58,7 +97,7 @@ class Request(Claim):
             woken.take(pause)
         return self
 
-    async def run_async(self) -> Request:
+    async def _wait_async(self) -> Request:
         loop, woken = asyncio.get_running_loop(), asyncio.Event()
         self.wake = lambda: loop.call_soon_threadsafe(woken.set)
         lanes = self.service.entry_lanes
@@ -119,8 +158,8 @@ class Request(Claim):
             return None
         lease = None
         try:
-            if not self.lease:
-                self._has_reached_server |= self.service.register(self, since)
+            if not self.lease and self.service.register(self, since):
+                self._note_answer()
             lease = self.lease
             if self._is_withdrawn or not lease:
                 self.abandon()
@@ -156,8 +195,8 @@ class Request(Claim):
         self.hold = self.hold_deadline(terms.hold)
         parameters = {**terms.resource, **terms.options, **lease.wait_parameters(wait, self._owner), "poll": "0ms"}
         answer = lease.send("PUT", f"/locks/{self.number}", parameters, since)
-        self._has_reached_server = True
-        self._outage, self._has_warned = None, False
+        self._note_answer()
+        self._retry_end, self._has_warned = None, False
         if answer.get("state") == "held":
             self.answer = answer
             return None if lease.grant(self, notices) else 0
@@ -182,12 +221,24 @@ class Request(Claim):
 
     def _endure(self, failure: FlomdError, since: float) -> float:
         """Give up after failures for the whole timeout, unless the request may still wait."""
-        self._outage = self._outage or Deadline(self.service.timeout - (monotonic() - since))
-        if self._outage.passed():
-            if self._wait_end.passed() or (not self._has_reached_server and self._search_end.passed()):
-                self.abandon()
-                raise UnavailableError(str(failure), failure._problem) from None
-            if not self._has_warned and not (self.lease and self.lease.validity.is_promised()):
-                self._has_warned = True
-                log.warning("still waiting for %s: %s", self.label, failure)
+        if not self._retry_end:
+            began = Deadline(since - monotonic())
+            self._retry_end = began.plus(self.service.timeout)
+            # A server that states a problem may be draining, and about to promise its restart.
+            self._quiet_end = began.plus(self.service.timeout if failure.type else QUIET_TIME)
+        search_end = NEVER if self._has_reached_server else self._search_end
+        remaining = max(self._retry_end.remaining(), min(self._wait_end.remaining(), search_end.remaining()))
+        if remaining <= 0:
+            self.abandon()
+            raise UnavailableError(str(failure), failure._problem) from None
+        if isinstance(failure, UnavailableError) and self._quiet_end.passed():
+            self._warn(failure, remaining)
         return next(self._backoff)
+
+    def _warn(self, failure: FlomdError, remaining: float) -> None:
+        if self._has_warned or (self.lease and self.lease.validity.is_promised()):
+            return
+        self._has_warned = True
+        if self._outage.claim_warning():
+            limit = "without a time limit" if remaining == math.inf else f"for up to {math.ceil(remaining)} s more"
+            log.warning("still waiting for %s: %s; retrying %s", self.label, failure, limit)

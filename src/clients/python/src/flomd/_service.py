@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import getpass
 import os
 import socket
 import sys
 import threading
 
+from ._errors import FlomdError
 from ._http import MAX_DISTANT_CONNECTIONS, Transport
 from ._keeper import Keeper
 from ._lanes import Lanes
@@ -21,6 +23,7 @@ class Service:
     Attributes:
         entry_lanes: Send the first attempts of tasks. Each name has one lane, which keeps the order of calls.
         later_lanes: Send all other requests of tasks, so that holders do not queue behind new waiters.
+        probe_lanes: Send the probes of tasks, which must not queue behind the attempts of waiters.
     """
 
     def __init__(
@@ -32,22 +35,41 @@ class Service:
         self.search_time = search_time
         self.entry_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 2)
         self.later_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 3)
+        self.probe_lanes = Lanes(lambda: 1)
         self._name = name
         self._attaches = attaches
         self.lease: Lease | None = None
         self._opening = threading.Lock()
+        self._probing = threading.Lock()
+
+    def probe(self, since: float) -> None:
+        """Try each server once for a surplus call, and raise UnavailableError if the outage continues.
+
+        Concurrent calls share one probe. It bypasses the lock and the permits for which the waiters compete. It opens
+        a spare lease, which expires unused, because even a node without a quorum would answer a query.
+        """
+        outage = self.transport.outage
+        with self._probing:
+            if (failure := outage.failure) and failure.time < since:
+                with contextlib.suppress(FlomdError):  # The transport records the outcome.
+                    self._open(None)
+            if failure := outage.failure:
+                raise outage.rejection(failure)
 
     def register(self, claim: Claim, since: float) -> bool:
         """Give the claim a number in a lease that is being renewed. Return whether that needed a new lease."""
         with self._opening:
             lease = before = self.lease
             if lease is None or not lease.is_usable():
-                lease = Lease(self.transport, self.ttl)
-                lease.send("POST", "", {"ttl": duration(self.ttl), "name": self._name or _describe_process()}, since)
-                self.lease = lease
+                lease = self.lease = self._open(since)
             if not lease.add(claim):
                 Keeper(lease, self._attaches).start()
             return lease is not before
+
+    def _open(self, since: float | None) -> Lease:
+        lease = Lease(self.transport, self.ttl)
+        lease.send("POST", "", {"ttl": duration(self.ttl), "name": self._name or _describe_process()}, since)
+        return lease
 
 
 def _describe_process() -> str:

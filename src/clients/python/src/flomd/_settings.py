@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from ._http import Server, Transport, servers_of
+from ._outage import DEFAULT_MAX_WAITERS, Outage
 from ._service import Service
 
 # The longest time that one server may take to answer, before the next one is tried.
@@ -24,6 +25,8 @@ class Settings(NamedTuple):
     search_time: float
     name: str | None
     crash_detection: bool
+    # A client that an earlier release has pickled lacks this field.
+    max_outage_waiters: int = DEFAULT_MAX_WAITERS
 
 
 class Services:
@@ -39,7 +42,8 @@ class Services:
         pid, given = os.getpid(), self._settings
         if pid not in self._by_process:
             servers = self._servers or servers_of(given.urls, given.ca_file)
-            transport = Transport(servers, given.token, min(given.ttl / 6, given.timeout, MAX_RESPONSE_TIME))
+            response_time = min(given.ttl / 6, given.timeout, MAX_RESPONSE_TIME)
+            transport = Transport(servers, given.token, response_time, Outage(given.max_outage_waiters))
             service = Service(transport, given.ttl, given.timeout, given.search_time, given.name, given.crash_detection)
             self._by_process.setdefault(pid, service)
         return self._by_process[pid]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ._client import DEFAULT_TIMEOUT, Client
 from ._memory import MemoryTransport
+from ._outage import DEFAULT_MAX_WAITERS, require_limit
 from ._service import Service
 
 __all__ = ["FakeClient"]
@@ -15,7 +16,8 @@ class FakeClient(Client):
     A request for a semaphore or a pool, or with ``keep`` or ``priority``, raises NotImplementedError.
     """
 
-    def __init__(self, *, name: str | None = None) -> None:
+    def __init__(self, *, name: str | None = None, max_outage_waiters: int = DEFAULT_MAX_WAITERS) -> None:
+        require_limit(max_outage_waiters)
         self._table = MemoryTransport(self._wake)
         service = Service(self._table, 30, DEFAULT_TIMEOUT, 0, name, False)
         self._service = lambda: service
