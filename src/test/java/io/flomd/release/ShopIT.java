@@ -31,7 +31,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 @Tag("together")
 class ShopIT {
-    private static final Path SAMPLE = Path.of("src/test/sample-shop").toAbsolutePath();
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String CONFLICT = "was changed both by the caller and in the database";
     private static final Pattern TEST_LIBRARIES =
@@ -92,7 +90,7 @@ class ShopIT {
     @ValueSource(strings = {"4.1.3", "3.5.16"})
     void confirmedSalesEqualCommittedOnes(String springBoot) throws Exception {
         SystemRequirements.requireNamespaces("psql", "setpriv");
-        String classPath = build(springBoot);
+        String classPath = new ShopBuild(work).build(springBoot);
         try (Postgres database = new Postgres(FreePorts.one())) {
             start(classPath, database);
             start(classPath, database, "--flom.client.jpa-refresh=adopt");
@@ -124,7 +122,7 @@ class ShopIT {
     @ParameterizedTest
     @ValueSource(strings = {"4.1.3", "3.5.16"})
     void lockedCallsLeaveJpaProgramsCorrect(String springBoot) throws Exception {
-        List<String> classPath = new ArrayList<>(List.of(libraries(springBoot)));
+        List<String> classPath = new ArrayList<>(List.of(new ShopBuild(work).libraries(springBoot)));
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(TEST_LIBRARIES.asPredicate())
                 .forEach(classPath::add);
@@ -211,37 +209,6 @@ class ShopIT {
         holders.forEach(
                 holder -> server.engine.revoke(holder.session(), holder.name(), holder.request(), "taken by a test"));
         return holders.size();
-    }
-
-    private String libraries(String springBoot) throws Exception {
-        Files.writeString(
-                work.resolve("pom.xml"),
-                Files.readString(SAMPLE.resolve("pom.xml")).replace("4.1.3", springBoot));
-        MavenBuild.run(
-                work,
-                "-Dmaven.repo.local=" + System.getProperty("flomd.maven.repository"),
-                "-Dmdep.outputFile=libraries",
-                "dependency:build-classpath");
-        Path jars = Path.of(System.getProperty("shop.jars", "target")).toAbsolutePath();
-        return String.join(
-                File.pathSeparator,
-                Files.readString(work.resolve("libraries")).strip(),
-                jars.resolve("flomd-client.jar").toString(),
-                jars.resolve("flomd-spring-boot-starter.jar").toString());
-    }
-
-    private String build(String springBoot) throws Exception {
-        String classes = work.resolve("classes").toString();
-        String classPath = classes + File.pathSeparator + libraries(springBoot);
-        try (Stream<Path> sources = Files.list(SAMPLE.resolve("src/main/java/example"))) {
-            String[] arguments = Stream.concat(
-                            Stream.of("-parameters", "-proc:none", "-cp", classPath, "-d", classes),
-                            sources.map(Path::toString))
-                    .toArray(String[]::new);
-            assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
-                    .isZero();
-        }
-        return classPath;
     }
 
     private void start(String classPath, Postgres database, String... options) throws IOException {

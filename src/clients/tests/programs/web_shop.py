@@ -1,0 +1,30 @@
+"""A WSGI application with the pages that ApplicationOutageIT requests."""
+
+import threading
+
+import flomd
+
+locks = flomd.Client()
+consumed: list[str] = []
+
+
+def consume(number):
+    with locks.lock(f"/python/messages/{number}", wait=300):
+        consumed.append(number)
+
+
+def answer(page, number):
+    if page == "order":
+        with locks.lock(f"/python/items/{number}", wait=10):
+            return "ok"
+    if page == "consume":
+        threading.Thread(target=consume, args=(number,), daemon=True).start()
+    return str(len(consumed)) if page == "consumed" else "ok"
+
+
+def application(environment, start_response):
+    start_response("200 OK", [])
+    try:
+        return [answer(*environment["PATH_INFO"].split("/")[1:]).encode()]
+    except flomd.FlomdError as error:
+        return [str(error).encode()]
