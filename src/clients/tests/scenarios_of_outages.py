@@ -7,7 +7,7 @@ import re
 import socket
 import time
 
-from proxy import Delay, drop_request
+from proxy import Delay, Forward, drop_request
 from service import TIMEOUT, eventually
 from stage import DRIVERS, PROGRAMS, PYTHON, Program, Stage, scenario
 
@@ -189,3 +189,25 @@ def an_answer_that_is_not_tls_is_refused_but_a_close_during_the_handshake_is_ret
             connection.recv(size)
             connection.sendall(answer)
     assert "not TLS" in driver.expect("error", type="RefusedError")["message"]
+
+
+@scenario(*DRIVERS)
+def a_grant_that_nobody_received_does_not_block_its_client_after_a_long_outage(stage: Stage) -> None:
+    sent: list[Forward] = []
+
+    def begin_outage(forward: Forward) -> None:
+        stage.proxy.always = drop_request
+        sent.append(forward)
+
+    stage.proxy.once("acquire", begin_outage)
+    driver = stage.driver(ttlMs=6000, timeoutMs=3000)
+    driver.request(stage.name, waitMs=0)
+    eventually("the request", lambda: bool(sent))
+    # Like a paused server, this one keeps the lease for longer than the client trusts it.
+    for _ in range(16):
+        sent[0]()
+        time.sleep(0.5)
+    driver.expect("error", type="UnavailableError")
+    assert not stage.is_free()
+    stage.proxy.always = None
+    driver.enter(stage.name, waitMs=0)

@@ -82,7 +82,8 @@ class Lease {
   }
 
   get isUsable() {
-    return !this.isOver && (this.keeper !== undefined || !this.validity.end.passed);
+    // A lease with orphans is tried again, because a server that was paused may still hold their locks.
+    return !this.isOver && (this.keeper !== undefined || this.orphans.size > 0 || !this.validity.end.passed);
   }
 
   /** Whether the server has announced its stop, and no other one answers. */

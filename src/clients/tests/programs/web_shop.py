@@ -1,6 +1,7 @@
 """A WSGI application with the pages that ApplicationOutageIT requests."""
 
 import threading
+from collections.abc import Callable
 
 import flomd
 
@@ -8,12 +9,12 @@ locks = flomd.Client()
 consumed: list[str] = []
 
 
-def consume(number):
+def consume(number: str) -> None:
     with locks.lock(f"/python/messages/{number}", wait=300):
         consumed.append(number)
 
 
-def answer(page, number):
+def answer(page: str, number: str) -> str:
     if page == "order":
         with locks.lock(f"/python/items/{number}", wait=10):
             return "ok"
@@ -22,7 +23,7 @@ def answer(page, number):
     return str(len(consumed)) if page == "consumed" else "ok"
 
 
-def application(environment, start_response):
+def application(environment: dict[str, str], start_response: Callable[..., object]) -> list[bytes]:
     start_response("200 OK", [])
     try:
         return [answer(*environment["PATH_INFO"].split("/")[1:]).encode()]

@@ -123,7 +123,8 @@ class Lease:
         return {"wait": duration(self.max_wait if wait == math.inf else wait)}
 
     def is_usable(self) -> bool:
-        return not self.is_over and (self.keeper is not None or not self.validity.end.passed())
+        """A lease with orphans is tried again, because a server that was paused may still hold their locks."""
+        return not self.is_over and (self.keeper is not None or bool(self.orphans) or not self.validity.end.passed())
 
     def add(self, claim: Claim) -> bool:
         """Register a new request. Return whether the lease has a keeper."""
