@@ -5,6 +5,7 @@ import io.flomd.client.transport.Times;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,8 @@ final class Failover {
 
     private volatile Availability availability = new Availability(true, "");
     private volatile @Nullable FlomException outage;
-    private volatile boolean isShuttingDown;
+    /** Null until the application shuts down. */
+    private volatile @Nullable BooleanSupplier holdsLocks;
 
     /**
      * Whether the client's most recent round has found a server.
@@ -128,8 +130,11 @@ final class Failover {
         return isFirst;
     }
 
-    void onShutdown() {
-        isShuttingDown = true;
+    /**
+     * Ends the waits for a server whenever the client holds no lock. Work that holds one may need another to finish.
+     */
+    void onShutdown(BooleanSupplier clientHoldsLocks) {
+        holdsLocks = clientHoldsLocks;
     }
 
     Search searchForCall() {
@@ -256,7 +261,8 @@ final class Failover {
             failure = null;
             silentRounds += FailureKind.of(why) == FailureKind.SILENT ? 1 : 0;
             onOutage(why);
-            return new Round(why, hasOtherServers, nextPauseNanos(), isShuttingDown);
+            BooleanSupplier isWorking = holdsLocks;
+            return new Round(why, hasOtherServers, nextPauseNanos(), isWorking != null && !isWorking.getAsBoolean());
         }
 
         private long nextPauseNanos() {

@@ -18,6 +18,8 @@ final class HeldLocks {
     @GuardedBy("this")
     private boolean closed;
 
+    private volatile boolean hasAny;
+
     /** The locks that threads own, by the loss counter that identifies the thread. */
     @GuardedBy("this")
     private final Map<AtomicInteger, NameIndex<HeldLock>> ofThreads = new WeakHashMap<>();
@@ -31,11 +33,13 @@ final class HeldLocks {
             NameIndex<HeldLock> index = ofThreads.computeIfAbsent(lock.lossesOfThread, thread -> new NameIndex<>());
             lock.parts().forEach(part -> index.add(part.resource(), lock));
         }
+        hasAny = true;
         return locks.add(lock);
     }
 
     synchronized void remove(HeldLock lock) {
         locks.remove(lock);
+        hasAny = !locks.isEmpty();
         NameIndex<HeldLock> index = ofThreads.get(lock.lossesOfThread);
         if (index != null) {
             lock.parts().forEach(part -> index.remove(part.resource(), lock));
@@ -46,6 +50,11 @@ final class HeldLocks {
     synchronized List<HeldLock> close() {
         closed = true;
         return List.copyOf(locks);
+    }
+
+    /** Does not block, so it may be called under any other lock. */
+    boolean hasAny() {
+        return hasAny;
     }
 
     synchronized int size() {

@@ -54,10 +54,10 @@ public final class JobLocks {
     }
 
     /**
-     * Makes every call that waits for a server fail after its next failed round. Requests that a server has queued,
-     * releases and the reports of scheduled jobs continue.
+     * Makes every call that waits for a server fail after its next failed round, unless the client holds a lock.
+     * Requests that a server has queued, releases and the reports of scheduled jobs continue.
      */
     public static void beginShutdown(FlomClient client) {
-        client.calls.failover.onShutdown();
+        client.beginShutdown();
     }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * After a failed round                                   the call continues for
  * ------------------------------------------------------ --------------------------------------
- * The application is shutting down.                      no time, unless it finishes begun work
  * A server had queued the request.                       the reconnect time, from that failure
+ * The application is shutting down.                      no time, unless it finishes begun work
  * The request or the settings were refused.              no time
  * A server was silent, or one of several was not ready.  the search time or the answer time
  * Any other failure.                                     the search time
@@ -190,11 +190,11 @@ final class Patience {
         long until = endNanos();
         if (isQueued) {
             return round.pauseNanos();
+        } else if (queueLoss != null) {
+            until = Times.earlier(until, sinceNanos + limits.reconnect);
         } else if (round.isLast() && kind.isOutage() && searches() && !finishesWork) {
             isEndedByShutdown = true;
             return -1;
-        } else if (queueLoss != null) {
-            until = Times.earlier(until, sinceNanos + limits.reconnect);
         } else if (kind == FailureKind.REFUSED || limits.search < 0) {
             return -1;
         } else if (!expectsAnswer) {

@@ -222,8 +222,7 @@ final class ServerCalls {
                 requireOpen();
                 failure = Objects.requireNonNullElse(patience.outage(), Refusals.notConnected(settings));
                 // On a busy host, a very short wait can end before a healthy connection is made.
-                if (now + remaining - call.startNanos() >= Failover.MIN_CONNECT_NANOS
-                        || outageLimit.isOlderThan(0, now)) {
+                if (now + remaining - call.startNanos() >= Failover.MIN_CONNECT_NANOS) {
                     patience.onUnreachable(failure);
                 }
             } catch (FlomException e) {
@@ -239,6 +238,9 @@ final class ServerCalls {
             reportAvailability();
             long now = System.nanoTime();
             long pause = patience.onRound(round, now);
+            if (outageLimit.isOlderThan(0, now)) {
+                patience.onUnreachable(round.failure());
+            }
             boolean mayRetry = pause >= 0
                     || (patience.searches() && FailureKind.of(round.failure()).isOutage());
             if (mayRetry && !patience.wasQueued()) {

@@ -76,10 +76,15 @@ public final class ServerWait {
                 onOutage);
     }
 
-    /** Tries each address once. If a server queues the request, it continues like any other. */
+    /**
+     * Tries each address once, within the node timeout. If a server queues the request, it continues like any other.
+     */
     static ServerWait forOneRound(LockRequest request, ClientSettings settings) {
         Patience.Limits usual = Patience.Limits.of(request, settings);
-        return new ServerWait(new Patience.Limits(-1, usual.answer(), usual.reconnect()), outage -> {});
+        return new ServerWait(
+                new Patience.Limits(
+                        -1, Math.min(usual.answer(), Times.nanos(settings.nodeTimeout())), usual.reconnect()),
+                outage -> {});
     }
 
     /** Returns a copy that a {@linkplain JobLocks#beginShutdown shutdown} does not end. */

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.server.TestServer;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
+import io.flomd.testing.ServerPlace;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -119,17 +123,58 @@ class LongOutageTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false, false", "true, false, true", "false, true, true"})
-    void shutdownEndsNeitherAQueuedWaitNorBegunWork(boolean isQueued, boolean finishesWork, boolean continues) {
+    @CsvSource({
+        "false, false, false, false",
+        "true, false, false, true",
+        "false, true, false, true",
+        "false, false, true, true"
+    })
+    void shutdownEndsNeitherAQueuedWaitNorBegunWork(
+            boolean isQueued, boolean finishesWork, boolean holdsLocks, boolean continues) {
         ClientSettings settings = ClientSettings.of(ServerAddress.tcp("127.0.0.1", port));
         Patience patience = new Patience(Patience.Limits.of(request("/a", 300), settings), null, settings, 0, 0);
         patience.finishesWork = finishesWork;
         if (isQueued) {
             patience.onQueued(0);
+            patience.onQueueLost(Refusals.silence("a"), 0);
         }
         Failover failover = new Failover(settings);
-        failover.onShutdown();
+        failover.onShutdown(() -> holdsLocks);
         assertThat(patience.onRound(failover.searchForCall().onUnreachable(Refusals.silence("a")), 1) >= 0)
                 .isEqualTo(continues);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shortWaitsSoonReportAFrozenServerAsAnOutage(boolean hasLease) throws IOException {
+        try (ServerSocket frozen = new ServerSocket(port, 200, LOOPBACK);
+                FlomClient client = client(hasLease)) {
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> client.lock("/a").tryLock(1, TimeUnit.SECONDS))
+                            .hasMessageContaining(frozen.getLocalPort() + " did not answer"));
+        }
+    }
+
+    @Test
+    void shutdownEndsAWaitOnlyWhenTheLastLockIsReleased() throws Exception {
+        TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 10));
+        try (server;
+                ServerPlace place = new ServerPlace(server.address().getPort());
+                FlomClient client = new FlomClient(ClientSettings.builder(ServerAddress.tcp("127.0.0.1", place.port()))
+                        .lease(Duration.ofMinutes(5))
+                        .build())) {
+            HeldLock outer = client.acquire(request("/outer", 300));
+            place.end();
+            JobLocks.beginShutdown(client);
+            CompletableFuture<HeldLock> inner = client.acquireAsync(request("/inner", 300));
+            await().atMost(LIMIT).until(() -> client.calls.outageLimit.isOlderThan(0, System.nanoTime()));
+            assertThat(inner).isNotDone();
+            outer.release();
+            assertThat(inner)
+                    .failsWithin(LIMIT)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("shutting down");
+        }
     }
 }
