@@ -3,11 +3,16 @@ import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 
 const locks = new (createRequire(import.meta.url)(process.argv[2]).Client)();
+/** @type {((value?: unknown) => void)[]} */
 const queue = [];
 let freeConnections = 10;
 let consumed = 0;
 
-/** Stands in for a database pool, from which each request takes one connection. */
+/**
+ * Stands in for a database pool, from which each request takes one connection.
+ *
+ * @param {() => string | Promise<string>} work
+ */
 async function withConnection(work) {
   if (--freeConnections < 0) await new Promise((resolve) => queue.push(resolve));
   try {
@@ -18,12 +23,13 @@ async function withConnection(work) {
   }
 }
 
-function answer(page, number) {
+function answer(path = '') {
+  const [, page, number] = path.split('/');
   if (page === 'order') return locks.withLock(`/node/items/${number}`, { waitMs: 10_000 }, () => 'ok');
   if (page === 'consume') locks.withLock(`/node/messages/${number}`, { waitMs: 300_000 }, () => consumed++);
   return page === 'consumed' ? String(consumed) : 'ok';
 }
 
 createServer(async (request, response) => {
-  response.end(await withConnection(() => answer(...request.url.split('/').slice(1))).catch(String));
+  response.end(await withConnection(() => answer(request.url)).catch(String));
 }).listen(Number(process.argv[3]), '127.0.0.1');
