@@ -188,14 +188,14 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
     /** Returns the attempt because of which the job {@linkplain #hasFailed has failed}, or null. */
     public @Nullable JobRun failure(long nowMillis) {
         JobRun last = lastEnded();
-        return latest(run -> isUnresolved(run) && (run.equals(last) || isCurrent(run, nowMillis)));
+        return latest(run -> run.outcome() != JobRun.Outcome.SUCCEEDED
+                && (run.equals(last) || isCurrent(run, nowMillis))
+                && isUnresolved(run));
     }
 
     private boolean isUnresolved(JobRun run) {
         JobRun running = running();
-        return run.outcome() != JobRun.Outcome.SUCCEEDED
-                && success(run.id()) == null
-                && (running == null || !running.id().equals(run.id()));
+        return success(run.id()) == null && (running == null || !running.id().equals(run.id()));
     }
 
     /**
@@ -216,7 +216,7 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
     private long lastSuccessfulStartMillis() {
         long latest = 0;
         for (JobRun run : runs) {
-            if (run.outcome() == JobRun.Outcome.SUCCEEDED) {
+            if (run.outcome() == JobRun.Outcome.SUCCEEDED && run.startMillis() > latest) {
                 latest = Math.max(latest, firstStartMillis(run.id()));
             }
         }
