@@ -151,7 +151,9 @@ final class LivePage {
         for (Path job : List.of(folder.resolve("job"), folder.resolve("deploy"), tools.resolve("nightly"))) {
             executable(job, "echo " + DocShell.JOB_OUTPUT + " \"$@\"\n");
         }
-        executable(tools.resolve("flom"), "exec '" + bin.resolve("flom") + "' \"$@\"\n");
+        // A crontab line inherits no variables, so it would use the default HTTP port.
+        String showUrl = "export FLOM_SHOW_URL=\"${FLOM_SHOW_URL-http://127.0.0.1:" + ports.get("8080") + "}\"\n";
+        executable(tools.resolve("flom"), showUrl + "exec '" + bin.resolve("flom") + "' \"$@\"\n");
         Files.writeString(
                 folder.resolve(".flom"),
                 "[Daemon]\nUnicastPort=%1$s\nMulticastPort=%1$s\n".formatted(ports.get("28015")));
