@@ -94,7 +94,11 @@ final class DocShell implements AutoCloseable {
         assertThat(commands).as(file).isNotEmpty();
         for (String command : commands) {
             run(command);
-            assertThat(read(out())).as(command).contains(JOB_OUTPUT);
+            if (command.contains("--jobs --failing")) {
+                assertThat(read(out())).as(command).isEmpty();
+            } else {
+                assertThat(read(out())).as(command).contains(JOB_OUTPUT);
+            }
         }
     }
 
