@@ -22,6 +22,13 @@ record ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail, boolean
                 true);
     }
 
+    static ConnectionEnd closedHere(String server) {
+        return new ConnectionEnd(
+                LockLoss.Kind.CLOSED_BY_CLIENT,
+                ReturnCode.CONNECTION_CLOSED,
+                "this client closed the connection to server " + server);
+    }
+
     /** Whether the peer does not speak the FLoM protocol, so that retrying is pointless. */
     boolean isProtocolError() {
         return kind == LockLoss.Kind.PROTOCOL_ERROR;

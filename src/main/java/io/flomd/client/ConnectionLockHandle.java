@@ -79,7 +79,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
         if (partLost != null) {
             partLost.thenAccept(notice -> lock.onLoss(lossOf(notice)));
         }
-        connection.onEnd(this);
+        connection.hold(this);
         if (!isDedicated) {
             pool.granted(connection);
         }

@@ -80,7 +80,7 @@ final class ConnectionPool {
     synchronized @Nullable Connection take(LockRequest request, boolean isDedicated) {
         for (Iterator<Connection> all = ready.descendingIterator(); all.hasNext(); ) {
             Connection connection = all.next();
-            boolean mayServe = connection.end() == null && connection.promise() == null && !full.contains(connection);
+            boolean mayServe = connection.end() == null && !connection.isSuspended() && !full.contains(connection);
             if (mayServe
                     && !failover.isSilent(connection.server())
                     && (isDedicated ? names(connection).isEmpty() : canShare(request, names(connection)))) {

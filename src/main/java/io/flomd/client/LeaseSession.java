@@ -131,12 +131,7 @@ final class LeaseSession implements LeaseLinks.Owner {
 
     /** Whether the lease is known to have survived the host's last sleep. */
     boolean isTrusted(long nowNanos) {
-        return isConfirmed || promisedNanos(nowNanos) > 0;
-    }
-
-    /** Returns what the host's sleep has left of a promise. */
-    private long promisedNanos(long nowNanos) {
-        return validity.isPromised() ? Math.max(0, validity.untilNanos() - nowNanos - sleptNanos) : 0;
+        return isConfirmed || validity.promisedNanos(sleptNanos, nowNanos) > 0;
     }
 
     /** Returns how much longer the lease is certainly valid, or null if it is not open. */
@@ -144,7 +139,8 @@ final class LeaseSession implements LeaseLinks.Owner {
     Duration left(long nowNanos) {
         return state != State.OPEN
                 ? null
-                : Duration.ofNanos(isConfirmed ? validity.untilNanos() - nowNanos : promisedNanos(nowNanos));
+                : Duration.ofNanos(
+                        isConfirmed ? validity.untilNanos() - nowNanos : validity.promisedNanos(sleptNanos, nowNanos));
     }
 
     /** Returns when {@link #onTime} has work, or {@link Times#NEVER}. */

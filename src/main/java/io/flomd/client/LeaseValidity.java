@@ -4,18 +4,13 @@ import io.flomd.client.transport.Times;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long the client may trust one lease. It must stop relying on its locks before a server can give them to another
- * client. It therefore counts from the moment when it <em>sent</em> the last confirmed renewal, and trusts only
- * {@linkplain SessionTimeout a part} of the time to live, or of the grace time of a stopping server's promise.
+ * Applies the rule of {@link Trust} to one lease, whose promises have numbers and can be heard of late.
  *
  * <p>The class has no clock, threads or sockets. Not thread-safe.
  */
 final class LeaseValidity {
-    private @Nullable SessionTimeout ttl;
-    private long renewedNanos;
-
-    /** The grace time of the promise on which the client relies, or null. */
-    private @Nullable SessionTimeout grace;
+    /** Null until a server has opened the lease. */
+    private @Nullable Trust trust;
 
     private long heard;
     private long heardNanos;
@@ -23,11 +18,16 @@ final class LeaseValidity {
 
     /** Whether a server has opened the lease. */
     boolean isKnown() {
-        return ttl != null;
+        return trust != null;
     }
 
     boolean isPromised() {
-        return grace != null;
+        return trust != null && trust.isPromised();
+    }
+
+    /** See {@link Trust#promisedNanos}. */
+    long promisedNanos(long sleptNanos, long nowNanos) {
+        return trust == null ? 0 : trust.promisedNanos(sleptNanos, nowNanos);
     }
 
     /** Returns the highest promise on which the client no longer relies. */
@@ -37,27 +37,27 @@ final class LeaseValidity {
 
     /** Returns when the locks must be reported as lost, or {@link Times#NEVER} if the lease is not open. */
     long untilNanos() {
-        return ttl == null
-                ? Times.NEVER
-                : renewedNanos + Math.max(ttl.trustedNanos(), grace == null ? 0 : grace.trustedNanos());
+        return trust == null ? Times.NEVER : trust.untilNanos();
     }
 
-    /** Returns when the holders must have stopped. */
+    /** Returns when the holders must have stopped. A lease that is not open has none. */
     long stopByNanos() {
-        return renewedNanos + Math.max(ttl == null ? 0 : ttl.stoppedNanos(), grace == null ? 0 : grace.stoppedNanos());
+        return trust == null ? 0 : trust.stopByNanos();
     }
 
     void onRenewed(long sentNanos, long ttlMillis) {
-        if (ttl == null || sentNanos - renewedNanos > 0) {
-            renewedNanos = sentNanos;
-            ttl = SessionTimeout.ofMillis(ttlMillis);
+        if (trust == null) {
+            trust = new Trust(SessionTimeout.ofMillis(ttlMillis), sentNanos);
+        } else if (!trust.isConfirmedSince(sentNanos)) {
+            trust.onConfirmed(sentNanos);
+            trust.onTimeout(SessionTimeout.ofMillis(ttlMillis));
         }
     }
 
     /** Relies on a promise, unless its news has come so late that the client has already given it up. */
     void onPromise(long number, long graceMillis, long nowNanos) {
-        if (ttl != null && number > givenUp) {
-            grace = SessionTimeout.ofPromise(graceMillis);
+        if (trust != null && number > givenUp) {
+            trust.onPromise(graceMillis);
             heard = Math.max(heard, number);
             heardNanos = nowNanos;
         }
@@ -70,12 +70,12 @@ final class LeaseValidity {
      * @return whether the server must be told
      */
     boolean giveUpPromise(long outstanding, long sentNanos, long nowNanos) {
-        boolean isRecent = ttl != null && nowNanos - sentNanos < ttl.heartbeatNanos();
         long number = Math.max(heard, outstanding);
-        if (!isRecent || number <= givenUp || (grace != null && sentNanos - heardNanos < 0)) {
+        boolean precedesPromise = isPromised() && sentNanos - heardNanos < 0;
+        if (trust == null || !trust.isRecent(sentNanos, nowNanos) || number <= givenUp || precedesPromise) {
             return false;
         }
-        grace = null;
+        trust.giveUpPromise();
         givenUp = number;
         return true;
     }

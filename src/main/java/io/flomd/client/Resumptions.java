@@ -2,11 +2,8 @@ package io.flomd.client;
 
 import io.flomd.client.ServerCalls.Attempts;
 import io.flomd.client.transport.AsyncThreads;
-import io.flomd.text.EscapedText;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
-import io.flomd.wire.LeaseReplyAttributes;
-import io.flomd.wire.PromiseAttributes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,30 +48,25 @@ final class Resumptions {
 
     private void resume(Connection suspended) {
         long now = System.nanoTime();
-        long leftNanos = Math.max(0, suspended.trustedUntilNanos() - now);
-        Patience patience = new Patience(new Patience.Limits(0, 0, leftNanos), null, settings, now, now);
-        patience.onQueued(now);
-        patience.onQueueLost(Refusals.shuttingDown(suspended.server()), now);
+        Patience patience = suspended.inSession(session -> session.resumePatience(settings, now));
         try {
             calls.run(
                     new Call(now, false, null, null, null),
                     patience,
                     (carrier, attempts) -> attempt(suspended, carrier, attempts) ? carrier : null);
         } catch (RuntimeException | InterruptedException e) {
-            suspended.endPromise(null);
+            suspended.onNoServer();
         }
     }
 
     /** Returns whether the session is resumed or known to be lost. */
     private boolean attempt(Connection suspended, Connection carrier, Attempts attempts) throws InterruptedException {
-        LeaseReplyAttributes promise = suspended.promise();
-        if (promise == null) {
+        FlomMessage.LockRequest message =
+                suspended.inSession(session -> session.resumeRequest(settings, lastAttempt.incrementAndGet()));
+        if (message == null) {
             carrier.close();
             return true;
         }
-        FlomMessage.LockRequest message = LeaseRpc.message(settings, null, settings.process())
-                .promising(new PromiseAttributes(
-                        promise.promise(), lastAttempt.incrementAndGet() + "@" + promise.secret()));
         // The reader thread hands the connection over, so that the session misses no later message.
         CompletableFuture<@Nullable FlomException> outcome = new CompletableFuture<>();
         carrier.enableHeartbeats(this);
@@ -103,15 +95,7 @@ final class Resumptions {
         } catch (FlomException impostor) {
             return impostor;
         }
-        LeaseReplyAttributes reply = answer.lease();
-        if (reply != null && reply.state().equals(LeaseReplyAttributes.RESUMED)) {
-            return suspended.resumeOn(carrier) ? null : Refusals.silence(carrier.server());
-        } else if (reply != null && reply.isTemporary()) {
-            return Refusals.temporary(carrier.server());
-        }
-        String why = reply == null ? "it runs an earlier release" : EscapedText.plain(LeaseRpc.why(reply));
-        suspended.endPromise("server " + carrier.server() + " cannot resume the session: " + why);
-        return null;
+        return suspended.onResumeAnswer(carrier, answer);
     }
 
     /**

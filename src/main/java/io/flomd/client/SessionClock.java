@@ -1,14 +1,12 @@
 package io.flomd.client;
 
 /**
- * Applies the {@link SessionTimeout} to one connection. All moments are values of {@link System#nanoTime()}. Not
- * thread-safe.
+ * Applies the rule of {@link Trust} to one connection, which can outlast a pause of the client itself.
+ *
+ * <p>The class has no clock, threads or sockets. Not thread-safe.
  */
 final class SessionClock {
-    private SessionTimeout timeout = SessionTimeout.OF_CONNECTION;
-
-    /** When the most recently answered request was sent. Initially, when the connection was opened. */
-    private long confirmedNanos;
+    final Trust trust;
 
     private long checkedNanos;
 
@@ -19,7 +17,7 @@ final class SessionClock {
     private long graceEndNanos;
 
     SessionClock(long openedNanos) {
-        confirmedNanos = openedNanos;
+        trust = new Trust(SessionTimeout.OF_CONNECTION, openedNanos);
         checkedNanos = openedNanos;
         graceEndNanos = openedNanos;
     }
@@ -27,30 +25,19 @@ final class SessionClock {
     /** Adopts the server's timeout if it is shorter than the current one. */
     void onServerTimeout(long millis) {
         SessionTimeout announced = SessionTimeout.ofMillis(millis);
-        if (millis > 0 && announced.nanos() < timeout.nanos()) {
-            timeout = announced;
+        if (millis > 0 && announced.nanos() < trust.timeout().nanos()) {
+            trust.onTimeout(announced);
         }
     }
 
-    /** Counts the grace time of a promise instead of the session timeout. A resumed session gets a new clock. */
+    /** Relies on a promise alone, because the timeout ends with the socket. A resumed session gets a new clock. */
     void onPromise(long millis) {
-        timeout = SessionTimeout.ofPromise(millis);
-    }
-
-    long trustedUntilNanos() {
-        return confirmedNanos + timeout.trustedNanos();
-    }
-
-    void onConfirmed(long sentNanos) {
-        confirmedNanos = sentNanos;
-    }
-
-    boolean isConfirmedSince(long momentNanos) {
-        return confirmedNanos - momentNanos >= 0;
+        trust.onTimeout(SessionTimeout.ofMillis(0));
+        trust.onPromise(millis);
     }
 
     boolean isHeartbeatDue(long nowNanos) {
-        return nowNanos - confirmedNanos >= timeout.heartbeatNanos();
+        return !trust.isRecent(trust.confirmedNanos(), nowNanos);
     }
 
     /**
@@ -61,8 +48,9 @@ final class SessionClock {
      * then the client's own, and the session has survived it if the kernel answered the server's keepalive probes.
      */
     boolean checkExpired(long nowNanos) {
-        if (nowNanos - checkedNanos >= timeout.heartbeatNanos()) {
-            graceEndNanos = nowNanos + timeout.heartbeatNanos();
+        long heartbeatNanos = trust.timeout().heartbeatNanos();
+        if (nowNanos - checkedNanos >= heartbeatNanos) {
+            graceEndNanos = nowNanos + heartbeatNanos;
         }
         checkedNanos = nowNanos;
         return !isTrusted(nowNanos) && !isInGrace(nowNanos);
@@ -70,25 +58,15 @@ final class SessionClock {
 
     /** Whether the last confirmation is so recent that no server can have released the locks for silence. */
     boolean isTrusted(long nowNanos) {
-        return nowNanos - confirmedNanos < timeout.trustedNanos();
-    }
-
-    /** Like {@link #isTrusted}, but also counts the time for which the host has slept. */
-    boolean isTrustedDespite(SleepDetector sleep, long nowNanos) {
-        return isTrusted(nowNanos + sleep.sleptNanosAfter(confirmedNanos));
+        return nowNanos - trust.untilNanos() < 0;
     }
 
     boolean isInGrace(long nowNanos) {
         return nowNanos - graceEndNanos < 0;
     }
 
-    /** Returns the moment by which the holders must have stopped, unless the server confirms the session again. */
-    long stopByNanos() {
-        return confirmedNanos + timeout.stoppedNanos();
-    }
-
     /** Returns the first moment at which a server may release the locks for silence. */
     long endNanos() {
-        return confirmedNanos + timeout.nanos();
+        return trust.confirmedNanos() + trust.timeout().nanos();
     }
 }

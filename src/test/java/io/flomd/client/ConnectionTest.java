@@ -154,7 +154,7 @@ class ConnectionTest {
     @Test
     void closesConnectionAfterTooManyUnsolicitedAnswers() throws InterruptedException {
         List<Step> script = new ArrayList<>(List.of(granted(7)));
-        for (int i = 0; i <= Connection.MAX_UNSOLICITED_ANSWERS; i++) {
+        for (int i = 0; i <= PendingAnswers.MAX_UNSOLICITED_ANSWERS; i++) {
             script.add(later(24, 1));
         }
         CompletableFuture<LockLoss> told = new CompletableFuture<>();
@@ -169,7 +169,7 @@ class ConnectionTest {
     @Test
     void toleratesLimitedNumberOfUnsolicitedReplies() throws InterruptedException {
         List<Step> script = new ArrayList<>(List.of(granted(7)));
-        for (int i = 0; i < Connection.MAX_UNSOLICITED_ANSWERS; i++) {
+        for (int i = 0; i < PendingAnswers.MAX_UNSOLICITED_ANSWERS; i++) {
             script.add(later(24, 1));
         }
         script.add(new Await());
@@ -183,7 +183,7 @@ class ConnectionTest {
         try (ScriptedServer server = new ScriptedServer(script);
                 FlomClient client = new FlomClient(settings(server), counting)) {
             HeldLock lock = client.acquire(REQUEST);
-            await().atMost(LIMIT).until(() -> messages.get() == Connection.MAX_UNSOLICITED_ANSWERS + 1);
+            await().atMost(LIMIT).until(() -> messages.get() == PendingAnswers.MAX_UNSOLICITED_ANSWERS + 1);
             assertThat(lock.isHeld()).isTrue();
             lock.release();
         }

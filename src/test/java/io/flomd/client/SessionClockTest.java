@@ -40,7 +40,7 @@ class SessionClockTest {
     void givesUpAndStopsBeforeTheServerTimeout(long announced, long lost, long stopped) {
         clock.onServerTimeout(announced);
         assertThat(expiryFrom(0)).isEqualTo(lost);
-        assertThat(clock.stopByNanos()).isEqualTo(at(stopped));
+        assertThat(clock.trust.stopByNanos()).isEqualTo(at(stopped));
     }
 
     @Test
@@ -49,28 +49,28 @@ class SessionClockTest {
             assertThat(clock.checkExpired(at(now))).isFalse();
             assertThat(clock.isHeartbeatDue(at(now))).isEqualTo(now >= 10_000);
         }
-        clock.onConfirmed(at(10_000));
+        clock.trust.onConfirmed(at(10_000));
         assertThat(expiryFrom(23_000)).isEqualTo(34_000);
     }
 
     @Test
     void keepsTheSessionWhenTheServerAnswersAfterASuspension() {
         assertThat(clock.checkExpired(at(600_000))).isFalse();
-        clock.onConfirmed(at(600_000));
+        clock.trust.onConfirmed(at(600_000));
         assertThat(expiryFrom(600_000)).isEqualTo(624_000);
     }
 
     @Test
     void leavesNoTimeToStopWhenTheServerIsSilentAfterASuspension() {
         assertThat(expiryFrom(600_000)).isEqualTo(610_000);
-        assertThat(clock.stopByNanos()).isEqualTo(at(29_000));
+        assertThat(clock.trust.stopByNanos()).isEqualTo(at(29_000));
     }
 
     @Test
     void doesNotTrustTheSessionAfterASuspensionUntilTheServerAnswers() {
         assertThat(clock.isTrusted(at(23_999))).isTrue();
         assertThat(clock.isTrusted(at(24_000))).isFalse();
-        clock.onConfirmed(at(24_000));
+        clock.trust.onConfirmed(at(24_000));
         assertThat(clock.isTrusted(at(24_001))).isTrue();
     }
 

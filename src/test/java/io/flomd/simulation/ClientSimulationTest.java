@@ -34,8 +34,8 @@ class ClientSimulationTest {
                 541,
                 "client/LeaseValidity",
                 "untilNanos",
-                "max",
-                "(heard > 0 ? 90_000_000_000L : $)",
+                "untilNanos",
+                "(heard > 0 ? trust.confirmedNanos() + 90_000_000_000L : $)",
                 "that has ended"),
         PROMISE_TO_LEASE_NOT_HONOURED(228, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
         RESUMPTION_TAKEN_AS_CONFIRMATION(
