@@ -16,11 +16,9 @@ import org.jspecify.annotations.Nullable;
  * client is closed.
  */
 final class ConnectAttempt implements Abandonable {
-    private final Set<String> avoided;
     final Failover.Attempt plan;
-    private final Set<String> lastResort;
-    /** Whether the attempt has moved on to the servers in {@link #lastResort}. Used only by the connecting thread. */
-    private boolean usesLastResort;
+    /** Used only by the connecting thread. */
+    final Candidates candidates;
 
     private final ChangeSignal changes = new ChangeSignal();
     /** The socket that is being connected. It is closed if the attempt is abandoned. */
@@ -42,8 +40,7 @@ final class ConnectAttempt implements Abandonable {
 
     ConnectAttempt(Failover.Attempt plan) {
         this.plan = plan;
-        this.avoided = new HashSet<>(plan.skipped());
-        this.lastResort = plan.lastResort();
+        this.candidates = new Candidates(plan);
     }
 
     /** Makes the attempt on a new thread. */
@@ -114,21 +111,6 @@ final class ConnectAttempt implements Abandonable {
 
     private synchronized boolean isOver() {
         return connection != null || failure != null || abandoned;
-    }
-
-    /** Excludes a server from the rest of this attempt. Only the connecting thread may call this method. */
-    void avoid(String server) {
-        avoided.add(server);
-    }
-
-    boolean avoids(String server) {
-        return avoided.contains(server) || lastResort.contains(server) != usesLastResort;
-    }
-
-    /** Moves on to the servers that are tried only as a last resort. Returns false if there are none. */
-    boolean switchToLastResort() {
-        usesLastResort = !lastResort.isEmpty();
-        return usesLastResort;
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens connections for every kind of {@link ServerAddress}, and tries the addresses of a host or cluster in turn.
+ * Resolves every kind of {@link ServerAddress}, and connects to the addresses that the {@link Failover} chooses.
  * Thread-safe.
  */
 final class Connector {
@@ -30,17 +30,15 @@ final class Connector {
     private final ClientSettings settings;
     private final ClientObserver observer;
     private final @Nullable TlsHandshake tls;
-    /** The server that discovery found last. Discovery is repeated only if this server is unreachable. */
-    private volatile Discovery.@Nullable Found found;
-    /**
-     * The cluster node and the address to which the client last connected successfully. The next connection tries them
-     * first.
-     */
-    private volatile int lastNode;
+    private final AddressOrder order;
 
-    private volatile String lastAddress = "";
-
+    /** Creates a connector that belongs to no client. */
     Connector(ClientSettings settings, ClientObserver observer) {
+        this(settings, observer, new AddressOrder());
+    }
+
+    Connector(ClientSettings settings, ClientObserver observer, AddressOrder order) {
+        this.order = order;
         this.settings = settings;
         this.observer = observer;
         this.tls =
@@ -59,7 +57,7 @@ final class Connector {
             return start(open(connectAttempt));
         } catch (FlomException noOther) {
             try {
-                if (connectAttempt.switchToLastResort()) {
+                if (connectAttempt.candidates.switchToLastResort()) {
                     return start(open(connectAttempt));
                 }
             } catch (FlomException e) {
@@ -76,7 +74,7 @@ final class Connector {
 
     /** Remembers a discovered server, so that the next connection tries it before running discovery. */
     void remember(Discovery.Found place) {
-        found = place;
+        order.onDiscovered(place);
     }
 
     private Reached open(ConnectAttempt connectAttempt) {
@@ -89,7 +87,7 @@ final class Connector {
             return openTcp(tcp.host(), tcp.port(), scope, connectAttempt, 0);
         }
         if (server instanceof ServerAddress.Cluster cluster) {
-            return openAny(cluster.nodes(), scope, connectAttempt);
+            return openAny(order.ofNodes(cluster.nodes()), scope, connectAttempt);
         }
         return openDiscovered((ServerAddress.Multicast) server, scope, connectAttempt);
     }
@@ -100,7 +98,7 @@ final class Connector {
                     ReturnCode.BUFFER_OVERFLOW,
                     "socket path '" + path + "' is longer than " + MAX_SOCKET_PATH_BYTES + " bytes");
         }
-        if (connectAttempt.avoids(path.toString())) {
+        if (connectAttempt.candidates.avoids(path.toString())) {
             throw new ServerUnavailableException("no other server at socket " + path, null);
         }
         observer.onConnecting(path.toString());
@@ -112,19 +110,17 @@ final class Connector {
         }
     }
 
-    /** Connects to the first reachable node, starting with the one that was used last. */
+    /** Connects to the first reachable node. */
     private Reached openAny(
             List<ServerAddress.Tcp> nodes, @Nullable NetworkInterface scope, ConnectAttempt connectAttempt) {
         List<String> failures = new ArrayList<>();
         FlomException last = null;
-        int first = lastNode;
         boolean allRefused = true;
         for (int i = 0; i < nodes.size(); i++) {
-            int number = (first + i) % nodes.size();
-            ServerAddress.Tcp node = nodes.get(number);
+            ServerAddress.Tcp node = nodes.get(i);
             try {
                 Reached reached = openTcp(node.host(), node.port(), scope, connectAttempt, nodes.size() - 1 - i);
-                lastNode = number;
+                order.onNodeReached(node);
                 return new Reached(reached.transport(), reached.addressCount() + i);
             } catch (FlomException e) {
                 failures.add(e.getMessage());
@@ -145,7 +141,7 @@ final class Connector {
      */
     private Reached openTcp(
             String host, int port, @Nullable NetworkInterface scope, ConnectAttempt connectAttempt, int others) {
-        return openFirst(host, port, lastFirst(HostResolver.resolve(host, port, scope)), connectAttempt, others);
+        return openFirst(host, port, preferredFirst(HostResolver.resolve(host, port, scope)), connectAttempt, others);
     }
 
     Reached openFirst(
@@ -154,7 +150,7 @@ final class Connector {
         int left = others + addresses.size();
         for (InetSocketAddress address : addresses) {
             left--;
-            if (connectAttempt.avoids(TcpTransport.text(address))) {
+            if (connectAttempt.candidates.avoids(TcpTransport.text(address))) {
                 continue;
             }
             try {
@@ -179,15 +175,14 @@ final class Connector {
         Duration handshake = Duration.ofNanos(connectAttempt.plan.handshakeNanos(settings, left));
         TcpTransport tcp = TcpTransport.connect(address, limit, settings.keepalive(), connectAttempt);
         Transport transport = announced(tls == null ? tcp : tls.over(tcp, host, handshake));
-        lastAddress = place;
+        order.onAddressReached(place);
         return transport;
     }
 
-    /** Moves the address of the last connection to the front, because a host name may resolve to several servers. */
-    private List<InetSocketAddress> lastFirst(InetSocketAddress[] addresses) {
+    private List<InetSocketAddress> preferredFirst(InetSocketAddress[] addresses) {
         List<InetSocketAddress> ordered = new ArrayList<>(addresses.length);
         for (InetSocketAddress place : addresses) {
-            ordered.add(TcpTransport.text(place).equals(lastAddress) ? 0 : ordered.size(), place);
+            ordered.add(order.isPreferred(TcpTransport.text(place)) ? 0 : ordered.size(), place);
         }
         return ordered;
     }
@@ -205,13 +200,13 @@ final class Connector {
 
     private Reached openDiscovered(
             ServerAddress.Multicast target, @Nullable NetworkInterface scope, ConnectAttempt connectAttempt) {
-        Discovery.Found known = found;
+        Discovery.Found known = order.discovered();
         if (known != null) {
             try {
                 return openTcp(known.host(), known.port(), known.scope(), connectAttempt, 1);
             } catch (FlomException goneOrMovedOrNameless) {
                 // The server may have moved, so search again.
-                found = null;
+                order.onDiscovered(null);
             }
         }
         Discovery discovery = new Discovery(target, settings.serviceName(), scope, settings.discovery(), observer);
@@ -225,7 +220,7 @@ final class Connector {
             return openAnswered(answers, connectAttempt);
         } catch (ServerUnavailableException unreachable) {
             // Other nodes of a cluster may have answered too late, so ask once more and wait for them.
-            answers.forEach(answer -> connectAttempt.avoid(answer.server()));
+            answers.forEach(answer -> connectAttempt.candidates.avoid(answer.server()));
             List<Discovery.Answer> slower =
                     answers.get(0).is(TableIdentity.Kind.CLUSTER) ? discovery.findAll(connectAttempt) : List.of();
             if (slower.isEmpty()) {

@@ -208,7 +208,7 @@ public final class Discovery {
     private static boolean isAvoided(Found place, ConnectAttempt connectAttempt) {
         try {
             for (InetSocketAddress address : HostResolver.resolve(place.host(), place.port(), place.scope())) {
-                if (!connectAttempt.avoids(TcpTransport.text(address))) {
+                if (!connectAttempt.candidates.avoids(TcpTransport.text(address))) {
                     return false;
                 }
             }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The state machine that decides which server a client tries next, how long an attempt may take, and when to pause. The
  * {@link Patience} of each call decides when to give up.
  *
- * <p>A {@link Search} tries the addresses in rounds. An address that fails is skipped for the rest of the round, and a
+ * <p>A {@link Search} tries the addresses in rounds, in the {@link AddressOrder}. An address that fails is skipped for the rest of the round, and a
  * pause follows each round. A server that was silent is tried last in all searches of the client, until it answers
  * again. One address may be a load balancer, so the next round may reach another server.
  *
@@ -38,6 +38,8 @@ final class Failover {
     private static final int SHARES = 4;
 
     private static final int MAX_DOUBLINGS = 10;
+
+    final AddressOrder order = new AddressOrder();
 
     private final ClientSettings settings;
     private final LongUnaryOperator jitter;

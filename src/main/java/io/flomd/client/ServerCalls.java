@@ -61,7 +61,7 @@ final class ServerCalls {
         this.observer = observer;
         this.failover = new Failover(settings, new Jitter());
         this.outageLimit = new OutageLimit(settings);
-        this.connector = new Connector(settings, observer);
+        this.connector = new Connector(settings, observer, failover.order);
     }
 
     /**
