@@ -37,7 +37,7 @@ class Keeper:
     def __init__(self, lease: Lease, attaches: bool) -> None:
         self._lease = lease
         self._attaches = attaches
-        self.stream = EventStream(lease.transport, self._is_running)
+        self._stream = EventStream(lease.transport, self._is_running)
         self._resumption: Resumption | None = None
         self._has_stream = False
         self._stream_tried = Signal()
@@ -60,6 +60,9 @@ class Keeper:
             self._stop()
             raise
         self._stream_tried.take(STREAM_START_TIME)
+
+    def catch_up(self) -> None:
+        self._stream.catch_up()
 
     def make_way(self) -> bool:
         """Let a starved renewer work, which needs the interpreter lock many times. Return whether that took time."""
@@ -184,7 +187,7 @@ class Keeper:
         heard, recovered = lease.validity.heard, lease.transport.recovered
         try:
             headers = lease.transport.headers(lease.secret, lease.validity.given_up)
-            self.stream.read(headers, attachment, lambda kind, event: self._on_event(kind, event, heard))
+            self._stream.read(headers, attachment, lambda kind, event: self._on_event(kind, event, heard))
         except Exception as error:
             log.debug("no event stream: %s", error)
         self._resumption = None

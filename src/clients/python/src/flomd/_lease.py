@@ -7,16 +7,13 @@ import math
 import secrets
 import threading
 from collections.abc import Callable
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from ._errors import LockLostError
 from ._http import Json, Transport
 from ._statements import Statement, unknown_statement
 from ._support import Deadline, Signal, duration
 from ._validity import Validity
-
-if TYPE_CHECKING:
-    from ._keeper import Keeper
 
 NEVER = Deadline(math.inf)
 
@@ -53,6 +50,16 @@ class Claim:
         return LockLostError(f"the lock {self.label} was lost: {explanation}", {"reason": reason, "detail": detail})
 
 
+class Renewer(Protocol):
+    """What a lease and its locks need from the threads that keep it alive."""
+
+    def catch_up(self) -> None:
+        """Let the events that have already arrived take effect."""
+
+    def make_way(self) -> bool:
+        """Let a starved renewal finish. Return whether that took time."""
+
+
 class Lease:
     """A lease on the server. Thread-safe.
 
@@ -78,7 +85,7 @@ class Lease:
         self.releasing: set[int] = set()
         self.orphans: set[int] = set()
         self.unreported: list[Claim] = []
-        self.keeper: Keeper | None = None
+        self.keeper: Renewer | None = None
         self.changed = Signal()
         self.last_number = self.attachments = self.notices = self.abandoned = 0
         self.last_failure: BaseException | None = None
@@ -176,7 +183,7 @@ class Lease:
             return False
         # A promise may have arrived while the process was busy or suspended.
         if keeper := self.keeper:
-            keeper.stream.catch_up()
+            keeper.catch_up()
         return self.validity.end.passed()
 
     def lose(self, number: int, reason: str, explanation: str, detail: str | None = None) -> None:

@@ -29,7 +29,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     private final LockRequest request;
     private volatile @Nullable HeldLock holder;
-    private volatile boolean isCommitted;
+    private volatile boolean isRecorded = true;
 
     ConnectionLockHandle(
             Connection connection,
@@ -106,7 +106,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             throw e;
         }
         // The server handles messages in order, so its answer to a later one confirms the release.
-        isCommitted = request.commitsOnRelease(rollback) && connection.confirmAll(settings.answerTimeout());
+        isRecorded = !request.commitsOnRelease(rollback) || connection.confirmAll(settings.answerTimeout());
         // Reuse a dedicated connection only if no lock was lost. After a loss, the server may treat this release as an
         // error and close the connection.
         if (isDedicated && (partLost == null || !partLost.isDone())) {
@@ -118,8 +118,8 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
-    public boolean awaitRecorded(boolean commits) {
-        return !commits || isCommitted;
+    public boolean awaitRecorded() {
+        return isRecorded;
     }
 
     @Override

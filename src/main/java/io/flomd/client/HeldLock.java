@@ -317,7 +317,7 @@ public final class HeldLock implements AutoCloseable {
      */
     public boolean tryKeepFor(Duration time) {
         keepFor(time);
-        return handle.awaitRecorded(false);
+        return handle.awaitRecorded();
     }
 
     /**
@@ -407,12 +407,11 @@ public final class HeldLock implements AutoCloseable {
         LockLoss known = loss();
         if (known == null) {
             sendRelease(rollback);
-            boolean commits = request.commitsOnRelease(rollback);
-            if (!handle.awaitRecorded(commits)) {
+            if (!handle.awaitRecorded()) {
                 throw new FlomException(
                         ReturnCode.CONNECTION_CLOSED,
                         "resource '" + resource() + "': no server confirmed "
-                                + (commits
+                                + (request.commitsOnRelease(rollback)
                                         ? "the commit, so the value may be issued again"
                                         : "the keep time, so the job may run again"));
             }

@@ -63,7 +63,7 @@ final class LeaseLockHandle implements LockHandle {
 
     private void onChange() {
         loss = state.loss;
-        isRecorded = state.machine.isRecorded(false) && state.refusedTime == null;
+        isRecorded = state.isRecorded() && state.refusedTime == null;
         isDecided = state.isDecided();
         driver.afterEvent(publish);
     }
@@ -174,17 +174,17 @@ final class LeaseLockHandle implements LockHandle {
     }
 
     @Override
-    public boolean awaitRecorded(boolean commits) {
-        if (isRecorded && !commits) {
+    public boolean awaitRecorded() {
+        if (isRecorded) {
             return true;
         }
         // The wait is bounded, because the lease is lost if no server answers.
         changes.awaitUninterruptibly(
                 () -> driver.read(
-                        () -> state.machine.isRecorded(commits) || state.refusedTime != null || state.isFinished()),
+                        () -> state.isRecorded() || state.refusedTime != null || state.isFinished()),
                 null);
         requireAcceptedTime();
-        return driver.read(() -> state.machine.isRecorded(commits));
+        return driver.read(state::isRecorded);
     }
 
     @Override

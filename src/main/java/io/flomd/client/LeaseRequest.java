@@ -76,6 +76,7 @@ final class LeaseRequest {
 
     private boolean hasNews;
     private boolean rollback;
+    private boolean commits;
     private int unansweredSends;
     private int restarts;
     private long restartNanos = Times.NEVER;
@@ -269,6 +270,7 @@ final class LeaseRequest {
 
     /** Releases the lock or withdraws the request. Returns false if that has already happened. */
     boolean release(boolean withRollback) {
+        commits |= request.commitsOnRelease(withRollback);
         if (!isDecided()) {
             failure = Refusals::clientClosed;
         }
@@ -282,14 +284,18 @@ final class LeaseRequest {
         return true;
     }
 
+    /** Whether the holder has nothing to wait for, so that a server may store the release in the background. */
+    boolean isRecorded() {
+        return machine.isRecorded(commits);
+    }
+
     private String subject() {
         return "resource '" + request.resource() + "': ";
     }
 
     private FlomMessage onWire(Message message) {
         if (message.verb() == Verb.RELEASE) {
-            boolean isAwaited = !machine.isRecorded(request.commitsOnRelease(rollback));
-            return new FlomMessage.Unlock(request.resource().bytesAsText(), rollback, number, !isAwaited);
+            return new FlomMessage.Unlock(request.resource().bytesAsText(), rollback, number, isRecorded());
         }
         boolean acquires = message.verb() == Verb.ACQUIRE;
         long limitMillis = acquires ? limitMillis(message.nanos()) : 0;

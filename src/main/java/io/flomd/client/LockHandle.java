@@ -75,11 +75,10 @@ interface LockHandle {
      * Waits, after {@link #release}, until a server has stored what the release records. Returns at once if it records
      * nothing.
      *
-     * @param commits whether the release commits the value of a transactional sequence
      * @return false if the lock was lost first
      * @throws FlomException if the server refuses the keep time
      */
-    default boolean awaitRecorded(boolean commits) {
+    default boolean awaitRecorded() {
         return true;
     }
 }

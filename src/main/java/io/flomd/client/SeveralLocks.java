@@ -103,7 +103,7 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
                     if (request.keepMillis() > 0) {
                         granted.keepFor(Duration.ofMillis(request.keepMillis()));
                         // A lock that is lost meanwhile is reported by watch().
-                        granted.locks.forEach(lock -> lock.handle.awaitRecorded(false));
+                        granted.locks.forEach(lock -> lock.handle.awaitRecorded());
                     }
                     isComplete = true;
                     granted.locks.forEach(lock -> lock.isProvisional = false);

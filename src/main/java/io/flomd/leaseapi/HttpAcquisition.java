@@ -78,10 +78,9 @@ final class HttpAcquisition {
     }
 
     /** @param polls limits how many HTTP requests may wait for a lock at the same time */
-    Mono<ApiRoute.Reply> run(ConcurrencyLimit polls) {
-
+    Mono<ApiRoute.Reply> run(Admission admission, ConcurrencyLimit polls) {
         ClientRequest.Plan plan = new ClientRequest(call, number).plan(wanted);
-        LockTimes times = admit(plan.submitted());
+        LockTimes times = admit(admission, plan.submitted());
         Duration maxPoll = request.find(LeaseParameters.POLL).orElse(DEFAULT_POLL);
         Duration poll = wanted.mayWait() ? maxPoll : Duration.ZERO;
         Mono<List<LeaseReply>> submitted = plan.submitter().submit(times, poll, traceAndAudit());
@@ -98,8 +97,8 @@ final class HttpAcquisition {
      *
      * @throws ApiProblem if the request is not admitted
      */
-    private LockTimes admit(AcquireRequest submitted) {
-        Verdict verdict = new Admission(engine, settings.access(), settings.bounds())
+    private LockTimes admit(Admission admission, AcquireRequest submitted) {
+        Verdict verdict = admission
                 .ofLease(call.subject(), wanted, submitted, terms);
         if (verdict instanceof Verdict.Admitted admitted) {
             return admitted.times();

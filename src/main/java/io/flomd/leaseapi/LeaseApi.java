@@ -30,10 +30,9 @@ public final class LeaseApi {
                             + ": too many clients are waiting for a response; try again, the request keeps its position in the queue");
         });
         LeaseParameters parameters = new LeaseParameters(settings.bounds());
-        List<ApiRoute> routes = new ArrayList<>(new LeaseHandlers(
-                        engine, clock, parameters, new Admission(engine, settings.access(), settings.bounds()))
-                .routes());
-        routes.addAll(new LeaseLockHandlers(engine, clock, settings, parameters, polls, audit).routes());
+        Admission admission = new Admission(engine, settings.access(), settings.bounds());
+        List<ApiRoute> routes = new ArrayList<>(new LeaseHandlers(engine, clock, parameters, admission).routes());
+        routes.addAll(new LeaseLockHandlers(engine, clock, settings, admission, parameters, polls, audit).routes());
         routes.add(new LeaseEvents(engine, settings.bounds(), polls).route());
         return routes;
     }

@@ -1,5 +1,6 @@
 package io.flomd.leaseapi;
 
+import io.flomd.admission.Admission;
 import static io.flomd.leaseapi.LeaseHandlers.ofLease;
 
 import io.flomd.admission.Verdict;
@@ -27,7 +28,7 @@ import reactor.core.scheduler.Schedulers;
 record LeaseLockHandlers(
         LockEngine engine,
         EngineClock clock,
-        LeaseSettings settings,
+        LeaseSettings settings, Admission admission,
         LeaseParameters parameters,
         ConcurrencyLimit polls,
         TakeOverAudit audit) {
@@ -142,6 +143,6 @@ record LeaseLockHandlers(
     }
 
     private Mono<ApiRoute.Reply> acquire(ApiRequest request, @Nullable TakeOver takeOver, @Nullable String reason) {
-        return new HttpAcquisition(engine, clock, settings, parameters, request, takeOver, reason).run(polls);
+        return new HttpAcquisition(engine, clock, settings, parameters, request, takeOver, reason).run(admission, polls);
     }
 }

@@ -40,13 +40,7 @@ public final class DurableMetadata implements RaftStorageMetadataFile {
     }
 
     private static Object field(Object owner, String name) {
-        try {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis stores its term in an unknown way", e);
-        }
+        return RatisFields.read(RatisFields.of(owner.getClass().getName(), name), owner);
     }
 
     /** Stores a configuration that Ratis has applied, unless the disk already has that one or a later one. */

@@ -22,7 +22,7 @@ public final class ElectionTimeout {
      * The private flag that makes Ratis use its "first election" timeouts. Unlike the regular timeouts, those can be
      * changed at run time.
      */
-    private static final Field IS_FIRST = isFirst();
+    private static final Field IS_FIRST = RatisFields.of("org.apache.ratis.server.impl.RaftServerImpl", "firstElectionSinceStartup");
 
     private final long usualMillis;
     /** The last term in which a leader was known, or the term at startup. */
@@ -31,17 +31,6 @@ public final class ElectionTimeout {
     /** @param usual the timeout of the first election after a leader is lost */
     public ElectionTimeout(Duration usual) {
         usualMillis = usual.toMillis();
-    }
-
-    private static Field isFirst() {
-        try {
-            Field field = Class.forName("org.apache.ratis.server.impl.RaftServerImpl")
-                    .getDeclaredField("firstElectionSinceStartup");
-            field.setAccessible(true);
-            return field;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot access the timeouts of this Ratis version", e);
-        }
     }
 
     /** Adjusts the timeout to the number of elections that have failed. Must be called periodically. */
@@ -62,11 +51,7 @@ public final class ElectionTimeout {
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, time(millis));
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, time(millis / 2));
         }
-        try {
-            ((AtomicBoolean) IS_FIRST.get(division)).set(isLonger);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+        ((AtomicBoolean) RatisFields.read(IS_FIRST, division)).set(isLonger);
     }
 
     private static TimeDuration time(long millis) {

@@ -22,10 +22,10 @@ import org.apache.ratis.util.function.CheckedSupplier;
  */
 public final class PeerAddresses {
     private static final String CLIENT = "org.apache.ratis.grpc.server.GrpcServerProtocolClient";
-    private static final Field PEERS = field(PeerProxyMap.class.getName(), "peers");
-    private static final Field LOCK = field(PeerProxyMap.class.getName(), "resetLock");
-    private static final Field ENTRY_CHANNEL = field(CLIENT, "channel");
-    private static final Field HEARTBEAT_CHANNEL = field(CLIENT, "hbChannel");
+    private static final Field PEERS = RatisFields.of(PeerProxyMap.class.getName(), "peers");
+    private static final Field LOCK = RatisFields.of(PeerProxyMap.class.getName(), "resetLock");
+    private static final Field ENTRY_CHANNEL = RatisFields.of(CLIENT, "channel");
+    private static final Field HEARTBEAT_CHANNEL = RatisFields.of(CLIENT, "hbChannel");
 
     private final RaftServer server;
     private final Map<RaftPeerId, PeerAddress> byNode = new ConcurrentHashMap<>();
@@ -38,16 +38,6 @@ public final class PeerAddresses {
 
     public PeerAddresses(RaftServer server) {
         this.server = server;
-    }
-
-    private static Field field(String type, String name) {
-        try {
-            Field field = Class.forName(type).getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot access the connections of this Ratis version", e);
-        }
     }
 
     public String of(RaftPeer node) {
@@ -83,9 +73,7 @@ public final class PeerAddresses {
                     .computeIfAbsent(
                             RaftPeer.newBuilder(member).setAddress(of(member)).build())
                     .get();
-            return List.of((ManagedChannel) ENTRY_CHANNEL.get(client), (ManagedChannel) HEARTBEAT_CHANNEL.get(client));
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
+            return List.of((ManagedChannel) RatisFields.read(ENTRY_CHANNEL, client), (ManagedChannel) RatisFields.read(HEARTBEAT_CHANNEL, client));
         } catch (IOException e) {
             // This node is shutting down, or Ratis is replacing the channels.
             return List.of();
@@ -105,16 +93,14 @@ public final class PeerAddresses {
         CheckedSupplier<? extends Closeable, IOException> before = connections.computeIfAbsent(peer);
         try {
             // Replace the peer under the same lock that Ratis holds when it creates a missing connection.
-            synchronized (LOCK.get(connections)) {
-                ((Map<?, ?>) PEERS.get(connections)).remove(node);
+            synchronized (RatisFields.read(LOCK, connections)) {
+                ((Map<?, ?>) RatisFields.read(PEERS, connections)).remove(node);
                 connections.addRaftPeers(List.of(peer));
             }
             // Set the interrupt flag so that close() does not wait three seconds for pending calls, which never
             // complete on a dead connection.
             Thread.currentThread().interrupt();
             before.get().close();
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
         } catch (IOException e) {
             // This node is shutting down and closes all connections.
         } finally {
