@@ -1,10 +1,10 @@
 package io.flomd.client;
 
-import java.util.List;
-import java.util.Collections;
-import io.flomd.client.Discovery.Found;
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The part of the {@link Failover} that orders the addresses. A client stays with the server that it has reached last.
  *
@@ -18,7 +18,7 @@ final class AddressOrder {
     /** Returns the nodes of a cluster in their configured order, beginning with the one that was reached last. */
     @SuppressWarnings("ReferenceEquality") // the nodes always come from the same settings
     List<ServerAddress.Tcp> ofNodes(List<ServerAddress.Tcp> nodes) {
-ServerAddress.Tcp last = lastNode;
+        ServerAddress.Tcp last = lastNode;
         List<ServerAddress.Tcp> ordered = new ArrayList<>(nodes);
         // The first call of a record's equals would add to the run time of flom.
         for (int i = 0; i < nodes.size(); i++) {

@@ -18,7 +18,7 @@ record Call(
         boolean interruptible,
         @Nullable String trace,
         @Nullable String task,
-        @Nullable ServerWait serverWait) {
+        @Nullable WaitRule serverWait) {
     static Call begin(ClientSettings settings, boolean interruptible) {
         return new Call(System.nanoTime(), interruptible, traceOf(settings.traceparent()), null, null);
     }
@@ -35,12 +35,12 @@ record Call(
         return new Call(startNanos, interruptible, trace, ThreadTask.ofCall(), serverWait);
     }
 
-    Call waiting(ServerWait wait) {
+    Call waiting(WaitRule wait) {
         return new Call(startNanos, interruptible, trace, task, wait);
     }
 
     Patience patience(ClientSettings settings, LockRequest request) {
-        Patience.Limits limits = serverWait == null ? Patience.Limits.of(request, settings) : serverWait.limits;
+        Patience.Limits limits = serverWait == null ? Patience.Limits.of(request, settings) : serverWait.limits();
         return new Patience(limits, request, settings, startNanos, System.nanoTime());
     }
 
@@ -48,15 +48,15 @@ record Call(
      * Returns the patience of a call that acquires no lock. By default, it tries each address once within the limit.
      */
     Patience patience(ClientSettings settings, Duration limit) {
-        Patience.Limits limits = serverWait == null ? Patience.Limits.ofOneRound(limit) : serverWait.limits;
+        Patience.Limits limits = serverWait == null ? Patience.Limits.ofOneRound(limit) : serverWait.limits();
         Patience patience = new Patience(limits, null, settings, startNanos, startNanos);
-        patience.finishesWork = serverWait != null && serverWait.finishesWork;
+        patience.finishesWork = serverWait != null && serverWait.finishesWork();
         return patience;
     }
 
     void onOutage(FlomException why) {
         if (serverWait != null) {
-            serverWait.onOutage.accept(why);
+            serverWait.onOutage().accept(why);
         }
     }
 

@@ -1,7 +1,8 @@
 package io.flomd.client;
 
-import java.util.Set;
 import java.util.HashSet;
+import java.util.Set;
+
 /**
  * The part of the {@link Failover} that says which servers one attempt may use. The attempt passes over the addresses
  * twice, and tries the servers that have been silent only in the second pass.

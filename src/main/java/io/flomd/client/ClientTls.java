@@ -1,9 +1,6 @@
 package io.flomd.client;
 
-import io.flomd.tls.PeerNames;
 import io.flomd.tls.TlsFiles;
-import io.flomd.wire.ReturnCode;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings of a client. They enable TLS 1.2 or 1.3 on every TCP connection; Unix domain sockets are never
@@ -32,31 +29,5 @@ public record ClientTls(TlsFiles files, boolean checkPeerId, boolean checkHostNa
     /** Returns a copy that also verifies the server's host name against its certificate. */
     public ClientTls checkingHostName() {
         return new ClientTls(files, checkPeerId, true);
-    }
-
-    /**
-     * Compares the machine id in a server's first answer with its certificate, if the settings require it.
-     *
-     * @throws FlomException if the machine id differs from the certificate's common name, or either is missing
-     */
-    static void checkPeerId(ClientSettings settings, Connection connection, @Nullable String peerId) {
-        ClientTls tls = settings.tls();
-        PeerNames peer = connection.peer();
-        if (tls == null || !tls.checkPeerId() || peer == null) {
-            return;
-        }
-        String name = peer.commonName();
-        if (name == null || peerId == null) {
-            throw new FlomException(
-                    ReturnCode.NULL_OBJECT,
-                    "server " + connection.server()
-                            + (name == null ? " has no common name in its certificate" : " sent no machine ID"));
-        }
-        if (!name.equals(peerId)) {
-            throw new FlomException(
-                    ReturnCode.UNIQUE_ID_DOES_NOT_MATCH,
-                    "server " + connection.server() + " sent machine ID '" + peerId
-                            + "', but its certificate was issued to '" + name + "'");
-        }
     }
 }

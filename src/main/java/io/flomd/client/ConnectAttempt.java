@@ -6,8 +6,6 @@ import io.flomd.client.transport.DaemonThread;
 import io.flomd.client.transport.Transport;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -37,4 +37,19 @@ record ConnectionEnd(LockLoss.Kind kind, ReturnCode code, String detail, boolean
     LockLoss asLoss() {
         return new LockLoss(kind, detail);
     }
+
+    /**
+     * Creates the exception for a connection that closed without an answer.
+     *
+     * @param what describes the disconnect; likely causes are appended if the server gave none
+     */
+    FlomException asFailure(ClientSettings settings, Connection connection, String what) {
+        if (isProtocolError()) {
+            return new ProtocolMismatchException(code, what);
+        }
+        boolean hasReason = connection.hasAnswered() || code != ReturnCode.RECV_ERROR;
+        String reasons = " without a response: it is shutting down, is not ready, "
+                + (settings.tls() == null ? "requires TLS, " : "") + "or has too many clients";
+        return Internals.unavailable(code, hasReason ? what : what + reasons, null);
+    }
 }

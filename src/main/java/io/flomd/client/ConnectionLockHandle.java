@@ -42,7 +42,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
         this.request = request;
         this.resource = request.resource();
         this.isDedicated = isDedicated;
-        this.partLost = request.isCompound() ? connection.partLost() : null;
+        this.partLost = Internals.isCompound(request) ? connection.partLost() : null;
         this.settings = settings;
     }
 
@@ -77,7 +77,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     public void watch(HeldLock lock) {
         holder = lock;
         if (partLost != null) {
-            partLost.thenAccept(notice -> lock.onLoss(lossOf(notice)));
+            partLost.thenAccept(notice -> Internals.onLoss(lock, lossOf(notice)));
         }
         connection.hold(this);
         if (!isDedicated) {
@@ -87,7 +87,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
 
     @Override
     public void accept(ConnectionEnd end) {
-        Objects.requireNonNull(holder).onLoss(end.asLoss());
+        Internals.onLoss(Objects.requireNonNull(holder), end.asLoss());
     }
 
     @Override
@@ -106,7 +106,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
             throw e;
         }
         // The server handles messages in order, so its answer to a later one confirms the release.
-        isRecorded = !request.commitsOnRelease(rollback) || connection.confirmAll(settings.answerTimeout());
+        isRecorded = !Internals.commitsOnRelease(request, rollback) || connection.confirmAll(settings.answerTimeout());
         // Reuse a dedicated connection only if no lock was lost. After a loss, the server may treat this release as an
         // error and close the connection.
         if (isDedicated && (partLost == null || !partLost.isDone())) {
@@ -156,7 +156,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
         FlomMessage.LockAnswer answer = !limit.isZero() && asked.awaitAnswer(limit) ? asked.answer() : null;
         if (answer != null && answer.rc() != ReturnCode.OK.code()) {
             LeaseReplyAttributes why = answer.lease();
-            throw refused(why == null ? "it runs an earlier release" : EscapedText.plain(LeaseRpc.why(why)));
+            throw refused(why == null ? "it runs an earlier release" : EscapedText.plain(Refusals.why(why)));
         }
     }
 

@@ -246,7 +246,7 @@ final class ConnectionSession {
         } else if (reply != null && reply.isTemporary()) {
             return new ConnectionEffect.NotResumed(Refusals.temporary(server));
         }
-        String why = reply == null ? "it runs an earlier release" : EscapedText.plain(LeaseRpc.why(reply));
+        String why = reply == null ? "it runs an earlier release" : EscapedText.plain(Refusals.why(reply));
         return endPromise(Kind.CLOSED_BY_SERVER, "server " + server + " cannot resume the session: " + why);
     }
 

@@ -210,7 +210,7 @@ final class Connector {
             }
         }
         Discovery discovery = new Discovery(target, settings.serviceName(), scope, settings.discovery(), observer);
-        List<Discovery.Answer> answers = discovery.findAll(connectAttempt);
+        List<Discovery.Answer> answers = Internals.findAll(discovery, connectAttempt);
         if (answers.isEmpty()) {
             throw new ServerUnavailableException(
                     "no server answered discovery queries at " + Discovery.describe(target, settings.serviceName()),
@@ -221,8 +221,9 @@ final class Connector {
         } catch (ServerUnavailableException unreachable) {
             // Other nodes of a cluster may have answered too late, so ask once more and wait for them.
             answers.forEach(answer -> connectAttempt.candidates.avoid(answer.server()));
-            List<Discovery.Answer> slower =
-                    answers.get(0).is(TableIdentity.Kind.CLUSTER) ? discovery.findAll(connectAttempt) : List.of();
+            List<Discovery.Answer> slower = answers.get(0).is(TableIdentity.Kind.CLUSTER)
+                    ? Internals.findAll(discovery, connectAttempt)
+                    : List.of();
             if (slower.isEmpty()) {
                 throw unreachable;
             }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The state machine that decides which server a client tries next, how long an attempt may take, and when to pause. The
  * {@link Patience} of each call decides when to give up.
  *
- * <p>A {@link Search} tries the addresses in rounds, in the {@link AddressOrder}. An address that fails is skipped for the rest of the round, and a
- * pause follows each round. A server that was silent is tried last in all searches of the client, until it answers
- * again. One address may be a load balancer, so the next round may reach another server.
+ * <p>A {@link Search} tries the addresses in rounds, in the {@link AddressOrder}. An address that fails is skipped for
+ * the rest of the round, and a pause follows each round. A server that was silent is tried last in all searches of the
+ * client, until it answers again. One address may be a load balancer, so the next round may reach another server.
  *
  * <p>The class has no clock, threads or sockets. All times are in nanoseconds. It is thread-safe, but a search is not.
  */

@@ -346,6 +346,7 @@ public final class JobCall {
                         status,
                         Call.begin(client.settings(), false)
                                 .waiting(ServerWait.of(time, time, time, this::onReportOutage)
+                                        .rule
                                         .finishingWork())));
             }
         } catch (FlomException | IllegalStateException | InterruptedException e) {
@@ -385,7 +386,8 @@ public final class JobCall {
     private JobVerdict ask(Step step, long limitMillis) throws InterruptedException {
         secret = Objects.requireNonNullElse(lease.secret(), secret);
         // The server may have stored a beginning whose confirmation is missing.
-        ServerWait wait = step == Step.BEGIN ? serverWait(limitMillis).finishingWork() : serverWait(limitMillis);
+        WaitRule wait =
+                step == Step.BEGIN ? serverWait(limitMillis).rule.finishingWork() : serverWait(limitMillis).rule;
         FlomMessage.LockAnswer answer =
                 send(step, 0, Call.begin(client.settings(), true).waiting(wait));
         if (verdictOf(answer) != JobVerdict.REFUSED || first.with(details).isPlain()) {
@@ -417,7 +419,7 @@ public final class JobCall {
                     subject()
                             + "the server cannot run a job once per period or run ID; that requires flomd 1.2.0 or later");
         }
-        state = EscapedText.plain(LeaseRpc.why(reply));
+        state = EscapedText.plain(Refusals.why(reply));
         holder = answer.holder() == null ? null : EscapedText.plain(answer.holder());
         verdict = latest;
         retryInMillis = reply.leftMillis();

@@ -58,7 +58,7 @@ final class LeaseConnection extends LeaseLink {
         connection = open;
         open.onLeaseAnswer(answer -> driver.run(now -> driver.session.onAnswer(this, answer, now)));
         driver.run(now -> driver.session.onConnected(this, open.server(), open.addressCount(), now));
-        open.onEnd(end -> fail(Refusals.ended(driver.settings, open, end, end.detail())));
+        open.onEnd(end -> fail(end.asFailure(driver.settings, open, end.detail())));
         while (!isClosed) {
             flush();
             changes.awaitUninterruptibly(() -> isClosed || !outbox.isEmpty(), null);
@@ -78,8 +78,7 @@ final class LeaseConnection extends LeaseLink {
 
     @Override
     void send(LeaseLink.Message message) {
-        enqueue(open ->
-                open.query(LeaseRpc.onWire(driver.settings, open, message), answer -> onLeaseReply(open, answer)));
+        enqueue(open -> open.query(onWire(driver.settings, open, message), answer -> onLeaseReply(open, answer)));
     }
 
     @Override
@@ -89,7 +88,7 @@ final class LeaseConnection extends LeaseLink {
 
     private void onLeaseReply(Connection open, LockAnswer answer) {
         try {
-            ClientTls.checkPeerId(driver.settings, open, answer.peerId());
+            PeerIdCheck.verify(driver.settings, open, answer.peerId());
         } catch (FlomException impostor) {
             fail(impostor);
             return;
@@ -136,5 +135,18 @@ final class LeaseConnection extends LeaseLink {
                 open.close();
             }
         });
+    }
+
+    /** Builds a message of a session. It attaches the lease to the connection if crash detection is on. */
+    private static FlomMessage.LockRequest onWire(
+            ClientSettings settings, Connection connection, LeaseLink.Message asked) {
+        String address = asked.attachment() > 0 && settings.crashDetection() ? connection.attach() : null;
+        FlomMessage.LockRequest message = asked.onWire(settings, address, settings.process());
+        // The original server exits on a long message.
+        if (connection.isFlomd() || Acquisition.fits(message)) {
+            return message;
+        }
+        message = asked.onWire(settings, address, null);
+        return Acquisition.fits(message) ? message : asked.onWire(settings, null, null);
     }
 }

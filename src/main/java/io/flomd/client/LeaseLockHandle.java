@@ -93,7 +93,7 @@ final class LeaseLockHandle implements LockHandle {
         HeldLock lock = holder;
         LockLoss known = loss;
         if (lock != null && known != null) {
-            lock.onLoss(known);
+            Internals.onLoss(lock, known);
         }
     }
 
@@ -180,9 +180,7 @@ final class LeaseLockHandle implements LockHandle {
         }
         // The wait is bounded, because the lease is lost if no server answers.
         changes.awaitUninterruptibly(
-                () -> driver.read(
-                        () -> state.isRecorded() || state.refusedTime != null || state.isFinished()),
-                null);
+                () -> driver.read(() -> state.isRecorded() || state.refusedTime != null || state.isFinished()), null);
         requireAcceptedTime();
         return driver.read(state::isRecorded);
     }

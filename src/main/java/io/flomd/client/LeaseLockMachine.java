@@ -194,7 +194,7 @@ final class LeaseLockMachine {
      */
     Set<Effect> onAnswer(LockAnswer received, LeaseReplyAttributes attributes) {
         Message asked = received.step() == LockAnswer.FIRST ? unanswered.poll() : null;
-        LeaseAnswer kind = LeaseAnswer.of(received, attributes, request.isCompound());
+        LeaseAnswer kind = LeaseAnswer.of(received, attributes, Internals.isCompound(request));
         Set<Effect> effects = EnumSet.noneOf(Effect.class);
         State before = state;
         isReleaseConfirmed |= asked != null && asked.verb == Verb.RELEASE && received.rc() == ReturnCode.OK.code();
@@ -445,7 +445,7 @@ final class LeaseLockMachine {
     }
 
     void downgrade(Set<ResourceName> names, LockMode mode) {
-        wanted = wanted.withMode(names, mode);
+        wanted = Internals.withMode(wanted, names, mode);
     }
 
     /**

@@ -28,10 +28,7 @@ final class LeaseRequest {
     /** Added to the timeout that is sent to the server, so that the client times out first. */
     private static final long LATE_MILLIS = 1_000;
 
-    /** Every server accepts messages of this size, but may close the connection after a longer one. */
-    static final int MAX_SAFE_BYTES = 1_023;
-
-    /** A longer request fails after this many connections have closed without answering it. */
+    /** A request that may be too long fails after this many connections have closed without answering it. */
     private static final int MAX_UNANSWERED_SENDS = 3;
 
     final LockRequest request;
@@ -188,7 +185,7 @@ final class LeaseRequest {
         unansweredSends += FailureKind.of(why) == FailureKind.SILENT ? 0 : 1;
         Message message = unansweredSends < MAX_UNANSWERED_SENDS ? null : machine.peekMessage(nowNanos);
         int length = message == null ? 0 : MessageWriter.encode(onWire(message)).length;
-        if (length > MAX_SAFE_BYTES) {
+        if (length > Acquisition.MAX_SAFE_BYTES) {
             machine.fail();
             fail(
                     ReturnCode.BUFFER_OVERFLOW,
@@ -270,7 +267,7 @@ final class LeaseRequest {
 
     /** Releases the lock or withdraws the request. Returns false if that has already happened. */
     boolean release(boolean withRollback) {
-        commits |= request.commitsOnRelease(withRollback);
+        commits |= Internals.commitsOnRelease(request, withRollback);
         if (!isDecided()) {
             failure = Refusals::clientClosed;
         }
@@ -312,7 +309,7 @@ final class LeaseRequest {
                 call.trace(),
                 new LeaseRequestAttributes(null, null, number, limitMillis, message.holdMillis(), message.keepMillis()),
                 task,
-                message.request().options(message.nanos() - call.startNanos()));
+                Internals.options(message.request(), message.nanos() - call.startNanos()));
     }
 
     /**

@@ -23,18 +23,6 @@ record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) 
     /** An invalid resource name. Every server refuses a request for it without side effects. */
     static final String NO_NAME = "are-you-there";
 
-    /** Builds a message of a session. It attaches the lease to the connection if crash detection is on. */
-    static FlomMessage.LockRequest onWire(ClientSettings settings, Connection connection, LeaseLink.Message asked) {
-        String address = asked.attachment() > 0 && settings.crashDetection() ? connection.attach() : null;
-        FlomMessage.LockRequest message = asked.onWire(settings, address, settings.process());
-        // The original server exits on a long message.
-        if (connection.isFlomd() || Acquisition.fits(message)) {
-            return message;
-        }
-        message = asked.onWire(settings, address, null);
-        return Acquisition.fits(message) ? message : asked.onWire(settings, null, null);
-    }
-
     private LeaseReplyAttributes ask(LeaseRequestAttributes asked) {
         LeaseReplyAttributes attributes =
                 ask(message(settings, asked, settings.process()), limit).lease();
@@ -94,7 +82,7 @@ record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) 
         if (!isOver(present)
                 && !present.state().equals("renewed")
                 && !present.state().equals(LeaseReplyAttributes.LOST)) {
-            throw new FlomException(ReturnCode.INVALID_OPTION, "the key is not valid: " + why(present));
+            throw new FlomException(ReturnCode.INVALID_OPTION, "the key is not valid: " + Refusals.why(present));
         }
         return !isOver(present);
     }
@@ -107,11 +95,6 @@ record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) 
         if (changed.state().equals(LeaseReplyAttributes.BAD_VALUE)) {
             throw new FlomException(ReturnCode.INVALID_OPTION, "the server rejected the duration: " + changed.reason());
         }
-    }
-
-    /** Returns the reason in the server's reply, or the name of the state if there is none. */
-    static String why(LeaseReplyAttributes attributes) {
-        return attributes.reason() == null ? attributes.state() : attributes.reason();
     }
 
     /**
@@ -153,13 +136,13 @@ record LeaseRpc(ClientSettings settings, Connection connection, Duration limit) 
             pending.awaitAnswer(limit);
             pending.requireConnection();
         } catch (ConnectionEndedException e) {
-            throw Refusals.ended(settings, connection, e.end(), e.end().detail());
+            throw e.end().asFailure(settings, connection, e.end().detail());
         }
         LockAnswer answer = pending.answer();
         if (answer == null) {
             throw Refusals.silence(connection.server());
         }
-        ClientTls.checkPeerId(settings, connection, answer.peerId());
+        PeerIdCheck.verify(settings, connection, answer.peerId());
         return answer;
     }
 

@@ -291,7 +291,7 @@ final class LeaseSession implements LeaseLinks.Owner {
         if (!links.contains(link)) {
             return;
         } else if (state == State.ENDING) {
-            end(LockLoss.CLOSED, null, nowNanos);
+            end(Losses.CLOSED, null, nowNanos);
         } else {
             links.onFailure(link, why, nowNanos);
             proceed(nowNanos);
@@ -321,7 +321,7 @@ final class LeaseSession implements LeaseLinks.Owner {
         if (asked.purpose() == Purpose.REVOKE) {
             abandoned.remove(asked.secret());
         } else if (asked.purpose() == Purpose.FINISH) {
-            end(LockLoss.CLOSED, link, nowNanos);
+            end(Losses.CLOSED, link, nowNanos);
         } else if (reply.isTemporary() && asked.purpose() == Purpose.RENEW && !isOnTemporaryServer) {
             onFailure(link, Refusals.temporary(link.server), nowNanos);
         } else {
@@ -359,7 +359,7 @@ final class LeaseSession implements LeaseLinks.Owner {
     /** Asks for whatever confirmation the state still needs. */
     private void proceed(long nowNanos) {
         if (state == State.CLOSING && !hasFinalMessage()) {
-            end(LockLoss.CLOSED, null, nowNanos);
+            end(Losses.CLOSED, null, nowNanos);
         } else if (state == State.OPEN ? links.current() == null || !isConfirmed : state != State.IDLE) {
             links.seekConfirmation(nowNanos);
         }
@@ -412,7 +412,7 @@ final class LeaseSession implements LeaseLinks.Owner {
         openers.removeIf(call -> call.onRound(round, nowNanos) < 0 && isOver);
         requests.onRound(round, nowNanos);
         if (state == State.ENDING || (state == State.OPENING && checkUnused())) {
-            end(LockLoss.CLOSED, null, nowNanos);
+            end(Losses.CLOSED, null, nowNanos);
         }
     }
 

@@ -133,7 +133,7 @@ final class LockAcquirer {
                 throw FailureKind.REFUSED.mark(new FlomException(
                         end.code(), what + "; the request may be too long (flom.server.max-message-bytes)"));
             } else if (isNew || !connection.isFlomd() || end.isDraining()) {
-                attempts.onFailure(connection, Refusals.ended(settings, connection, end, what));
+                attempts.onFailure(connection, end.asFailure(settings, connection, what));
             }
             // In any other case, a pooled connection has gone stale, for example after a server restart.
         }
@@ -167,7 +167,7 @@ final class LockAcquirer {
      * which must not be released when an unrelated lock on the same connection is lost.
      */
     private static boolean isDedicated(LockRequest request, Call call) {
-        return request.isCompound() || call.isForSeveralLocks();
+        return Internals.isCompound(request) || call.isForSeveralLocks();
     }
 
     /**
@@ -188,7 +188,7 @@ final class LockAcquirer {
                     new ConnectionLockHandle(connection, pool, request, isDedicated(request, attempts.call), settings),
                     answer);
         } catch (LockNotAcquiredException e) {
-            if (e.scope() != Scope.SERVER) {
+            if (Internals.scope(e) != Scope.SERVER) {
                 attempts.onAnswer(connection);
             }
             if (e.reason() == LockNotAcquiredException.Reason.TIMEOUT) {
@@ -196,7 +196,9 @@ final class LockAcquirer {
                 throw e;
             }
             boolean isShared = pool.isShared(connection);
-            Scope scope = e.scope() == Scope.UNKNOWN ? inferScope(connection, isShared, attempts.patience) : e.scope();
+            Scope scope = Internals.scope(e) == Scope.UNKNOWN
+                    ? inferScope(connection, isShared, attempts.patience)
+                    : Internals.scope(e);
             mustClose = returnAfterRefusal(connection, isShared, request, e);
             if (scope == Scope.SERVER) {
                 throw new ConnectionEndedException(ConnectionEnd.draining(connection.server()));
@@ -229,7 +231,7 @@ final class LockAcquirer {
     /** Returns a connection to the pool after a refusal. Returns whether the caller must close it instead. */
     private boolean returnAfterRefusal(
             Connection connection, boolean isShared, LockRequest request, LockNotAcquiredException refusal) {
-        if (isShared && (refusal.scope() == Scope.CONNECTION || refusal.scope() == Scope.SERVER)) {
+        if (isShared && (Internals.scope(refusal) == Scope.CONNECTION || Internals.scope(refusal) == Scope.SERVER)) {
             pool.markFull(connection);
         }
         // A server closes a connection whose first request has an invalid name (LK-210). Do not reuse that connection.

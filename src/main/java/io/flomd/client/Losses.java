@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 final class Losses {
     private static final String HOLD_TIME = "its hold time of ";
 
+    static final LockLoss CLOSED =
+            new LockLoss(LockLoss.Kind.CLOSED_BY_CLIENT, "this client was closed while it held the lock");
+
     private Losses() {}
 
     static LockLoss endOfHoldTime(LockRequest request) {

@@ -91,7 +91,7 @@ final class OutageLimit {
                 throw rejection(request, Objects.requireNonNull(failure), now - sinceNanos);
             }
             waiting++;
-            return isSurplus ? call.waiting(ServerWait.forOneRound(request, settings)) : call;
+            return isSurplus ? call.waiting(WaitRule.forOneRound(request, settings)) : call;
         }
     }
 
@@ -127,14 +127,14 @@ final class OutageLimit {
 
     private long waitNanos(LockRequest request) {
         if (!request.mayWait()) {
-            return Times.nanos(settings.answerLimit(request));
+            return Times.nanos(Internals.answerLimit(settings, request));
         }
         return request.waitsForever() ? Times.MAX_NANOS : Times.nanosOfMillis(request.waitLimitMillis());
     }
 
     private FlomException rejection(LockRequest request, FlomException why, long ageNanos) {
         return FailureKind.of(why)
-                .mark(new ServerUnavailableException(
+                .mark(Internals.unavailable(
                         why.code(),
                         "resource '" + request.resource() + "': no server has been available for "
                                 + Patience.inSeconds(ageNanos)

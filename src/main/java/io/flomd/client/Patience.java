@@ -58,11 +58,11 @@ final class Patience {
 
         /** A request that may wait for its lock also waits for a server. */
         static Limits of(LockRequest request, ClientSettings settings) {
-            Duration silence = settings.answerLimit(request);
+            Duration silence = Internals.answerLimit(settings, request);
             return of(
                     settings,
                     request.mayWait(),
-                    settings.hasShortAnswerTimeout() ? Times.nanos(silence) : Times.MAX_NANOS,
+                    Internals.hasShortAnswerTimeout(settings) ? Times.nanos(silence) : Times.MAX_NANOS,
                     silence);
         }
     }
@@ -100,12 +100,12 @@ final class Patience {
      * @param startNanos the moment from which the request's timeout is measured
      */
     Patience(Limits limits, @Nullable LockRequest request, ClientSettings settings, long startNanos, long nowNanos) {
-        Long deadline = request == null ? null : request.deadlineNanos(startNanos);
+        Long deadline = request == null ? null : Internals.deadlineNanos(request, startNanos);
         this.limits = limits;
         this.request = request;
         this.nodeNanos = Times.nanos(settings.nodeTimeout());
         boolean mayWait = request != null && request.mayWait();
-        this.connectNanos = mayWait && limits.answer < Times.MAX_NANOS && settings.hasShortAnswerTimeout()
+        this.connectNanos = mayWait && limits.answer < Times.MAX_NANOS && Internals.hasShortAnswerTimeout(settings)
                 ? Times.nanos(settings.connectTimeout())
                 : 0;
         this.deadlineNanos = deadline == null ? Times.NEVER : deadline;
@@ -251,7 +251,7 @@ final class Patience {
                             ? new ServerUnavailableException(message, latest)
                             : new FlomException(queueLoss.code(), message, latest));
         } else if (latest != null && (latest.code() != ReturnCode.NETWORK_TIMEOUT || limits.search < 0)) {
-            return latest.copy();
+            return Internals.copy(latest);
         }
         return new FlomException(
                 ReturnCode.NETWORK_TIMEOUT, subject + state + " within " + millis(limits.answer) + " ms");

@@ -68,9 +68,14 @@ final class QueuePoller {
      */
     static FlomMessage.LockRequest holderQuery(LockRequest request) {
         String asked = "?" + request.resource().bytesAsText();
-        OptionAttributes options = request.hasOptionsOfLocks()
+        OptionAttributes options = Internals.hasOptionsOfLocks(request)
                 ? new OptionAttributes(
-                        0, null, request.element(), null, 0, request.isCompound() ? request.compound(false) : null)
+                        0,
+                        null,
+                        request.element(),
+                        null,
+                        0,
+                        Internals.isCompound(request) ? Internals.compound(request, false) : null)
                 : null;
         return new FlomMessage.LockRequest(
                 null,

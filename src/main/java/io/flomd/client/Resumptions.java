@@ -70,7 +70,7 @@ final class Resumptions {
         // The reader thread hands the connection over, so that the session misses no later message.
         CompletableFuture<@Nullable FlomException> outcome = new CompletableFuture<>();
         carrier.enableHeartbeats(this);
-        carrier.onEnd(end -> outcome.complete(Refusals.ended(settings, carrier, end, end.detail())));
+        carrier.onEnd(end -> outcome.complete(end.asFailure(settings, carrier, end.detail())));
         carrier.query(carrier.announcing(message), answer -> outcome.complete(onAnswer(suspended, carrier, answer)));
         long limitNanos = Math.min(attempts.answerNanos(carrier), SessionTimeout.OF_CONNECTION.heartbeatNanos());
         Future<?> timer = AsyncThreads.runAfter(limitNanos, carrier::close);
@@ -91,7 +91,7 @@ final class Resumptions {
     /** Returns why another attempt is needed, or null if none is. */
     private @Nullable FlomException onAnswer(Connection suspended, Connection carrier, LockAnswer answer) {
         try {
-            ClientTls.checkPeerId(settings, carrier, answer.peerId());
+            PeerIdCheck.verify(settings, carrier, answer.peerId());
         } catch (FlomException impostor) {
             return impostor;
         }

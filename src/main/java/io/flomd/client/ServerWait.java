@@ -10,18 +10,10 @@ import java.util.function.Consumer;
  * <p><b>Internal:</b> public only for the {@code flom} command and the Spring Boot starter.
  */
 public final class ServerWait {
-    final Patience.Limits limits;
-    final Consumer<FlomException> onOutage;
-    final boolean finishesWork;
+    final WaitRule rule;
 
     private ServerWait(Patience.Limits limits, Consumer<FlomException> onOutage) {
-        this(limits, onOutage, false);
-    }
-
-    private ServerWait(Patience.Limits limits, Consumer<FlomException> onOutage, boolean finishesWork) {
-        this.finishesWork = finishesWork;
-        this.limits = limits;
-        this.onOutage = onOutage;
+        this.rule = new WaitRule(limits, onOutage, false);
     }
 
     /**
@@ -76,25 +68,9 @@ public final class ServerWait {
                 onOutage);
     }
 
-    /**
-     * Tries each address once, within the node timeout. If a server queues the request, it continues like any other.
-     */
-    static ServerWait forOneRound(LockRequest request, ClientSettings settings) {
-        Patience.Limits usual = Patience.Limits.of(request, settings);
-        return new ServerWait(
-                new Patience.Limits(
-                        -1, Math.min(usual.answer(), Times.nanos(settings.nodeTimeout())), usual.reconnect()),
-                outage -> {});
-    }
-
-    /** Returns a copy that a {@linkplain JobLocks#beginShutdown shutdown} does not end. */
-    ServerWait finishingWork() {
-        return new ServerWait(limits, onOutage, true);
-    }
-
     /** Returns how long a call waits for a server to appear. */
     public long searchMillis() {
-        return Duration.ofNanos(limits.search()).toMillis();
+        return Duration.ofNanos(rule.limits().search()).toMillis();
     }
 
     /** Waits without a limit. */
@@ -121,6 +97,6 @@ public final class ServerWait {
     }
 
     private Call call(FlomClient client, boolean interruptible) {
-        return Call.begin(client.settings(), interruptible).waiting(this);
+        return Call.begin(client.settings(), interruptible).waiting(rule);
     }
 }

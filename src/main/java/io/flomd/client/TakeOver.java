@@ -24,7 +24,7 @@ record TakeOver(
      */
     static void check(LockRequest request) {
         if (request.reason() == null
-                || request.isCompound()
+                || Internals.isCompound(request)
                 || !request.resource().type().hasModes()) {
             throw new IllegalArgumentException("resource '" + request.resource()
                     + "': a takeover requires a single plain lock, such as /backup, and a reason");

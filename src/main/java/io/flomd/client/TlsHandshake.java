@@ -62,7 +62,7 @@ final class TlsHandshake {
                 TcpTransport secured = tcp.with(socket, names);
                 reportOtherHost(names, host, socket.getInetAddress());
                 if (settings.clientToken() != null) {
-                    settings.clientToken().presentTo(secured);
+                    new TokenExchange(settings.clientToken().token()).presentTo(secured);
                 }
                 return secured;
             } catch (IOException e) {

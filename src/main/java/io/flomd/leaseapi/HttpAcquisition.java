@@ -98,8 +98,7 @@ final class HttpAcquisition {
      * @throws ApiProblem if the request is not admitted
      */
     private LockTimes admit(Admission admission, AcquireRequest submitted) {
-        Verdict verdict = admission
-                .ofLease(call.subject(), wanted, submitted, terms);
+        Verdict verdict = admission.ofLease(call.subject(), wanted, submitted, terms);
         if (verdict instanceof Verdict.Admitted admitted) {
             return admitted.times();
         }

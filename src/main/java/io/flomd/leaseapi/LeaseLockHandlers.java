@@ -1,8 +1,8 @@
 package io.flomd.leaseapi;
 
-import io.flomd.admission.Admission;
 import static io.flomd.leaseapi.LeaseHandlers.ofLease;
 
+import io.flomd.admission.Admission;
 import io.flomd.admission.Verdict;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
@@ -28,7 +28,8 @@ import reactor.core.scheduler.Schedulers;
 record LeaseLockHandlers(
         LockEngine engine,
         EngineClock clock,
-        LeaseSettings settings, Admission admission,
+        LeaseSettings settings,
+        Admission admission,
         LeaseParameters parameters,
         ConcurrencyLimit polls,
         TakeOverAudit audit) {
@@ -143,6 +144,7 @@ record LeaseLockHandlers(
     }
 
     private Mono<ApiRoute.Reply> acquire(ApiRequest request, @Nullable TakeOver takeOver, @Nullable String reason) {
-        return new HttpAcquisition(engine, clock, settings, parameters, request, takeOver, reason).run(admission, polls);
+        return new HttpAcquisition(engine, clock, settings, parameters, request, takeOver, reason)
+                .run(admission, polls);
     }
 }

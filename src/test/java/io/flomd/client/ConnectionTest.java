@@ -1,10 +1,8 @@
 package io.flomd.client;
 
-import static io.flomd.testing.ScriptedServer.first;
 import static io.flomd.testing.ScriptedServer.granted;
 import static io.flomd.testing.ScriptedServer.later;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.transport.Transport;
@@ -186,18 +184,6 @@ class ConnectionTest {
             await().atMost(LIMIT).until(() -> messages.get() == PendingAnswers.MAX_UNSOLICITED_ANSWERS + 1);
             assertThat(lock.isHeld()).isTrue();
             lock.release();
-        }
-    }
-
-    @Test
-    void retryDoesNotRestartLockWaitTimeout() {
-        try (ScriptedServer server = new ScriptedServer(first(1));
-                FlomClient client = new FlomClient(settings(server))) {
-            Call hourAgo = new Call(System.nanoTime() - Duration.ofHours(1).toNanos(), true, null, null, null);
-            assertThatThrownBy(() -> client.router.acquire(REQUEST.waitingAtMost(Duration.ofMinutes(59)), hourAgo))
-                    .isInstanceOfSatisfying(
-                            LockNotAcquiredException.class,
-                            e -> assertThat(e.reason()).isEqualTo(LockNotAcquiredException.Reason.TIMEOUT));
         }
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailoverDecisionsTest {
     private static final LockRequest REQUEST = LockRequest.of("r");
     private static final long SECOND = 1_000_000_000;
-    private final FlomException closed = new ServerUnavailableException(ReturnCode.RECV_ERROR, "closed", null);
+    private final FlomException closed = Internals.unavailable(ReturnCode.RECV_ERROR, "closed", null);
     private final FlomException gone = new ServerUnavailableException("no server", null);
     private final Map<String, FlomException> failures =
             Map.of("gone", gone, "closed", closed, "silent", Refusals.silence("a"), "refused", Refusals.noLeases("a"));

@@ -404,4 +404,18 @@ class FlomClientTest {
             assertThat(server.received()).hasSize(2 * threads);
         }
     }
+
+    @Test
+    void retryDoesNotRestartLockWaitTimeout() {
+        try (ScriptedServer server = new ScriptedServer(ScriptedServer.first(1));
+                FlomClient client =
+                        new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", server.port())))) {
+            Call hourAgo = new Call(System.nanoTime() - Duration.ofHours(1).toNanos(), true, null, null, null);
+            assertThatThrownBy(() ->
+                            client.router.acquire(LockRequest.of("r").waitingAtMost(Duration.ofMinutes(59)), hourAgo))
+                    .isInstanceOfSatisfying(
+                            LockNotAcquiredException.class,
+                            e -> assertThat(e.reason()).isEqualTo(LockNotAcquiredException.Reason.TIMEOUT));
+        }
+    }
 }

@@ -73,7 +73,7 @@ class HoldRecordTest {
             } else if (choice < 19) {
                 checkToken(any(model).lock());
             } else {
-                any(model).lock().loss = LockLoss.CLOSED;
+                any(model).lock().loss = Losses.CLOSED;
             }
             assertThat(holds.isEmpty()).isEqualTo(model.isEmpty());
         }

@@ -206,7 +206,7 @@ public final class PlayedSession {
 
         @Override
         public void close() {
-            FlomException why = new ServerUnavailableException(ReturnCode.RECV_ERROR, "closed", null);
+            FlomException why = Internals.unavailable(ReturnCode.RECV_ERROR, "closed", null);
             run(now -> session.onFailure(this, why, now));
         }
 

@@ -35,7 +35,10 @@ final class PublicApi {
     /** @param classes the folder of the class files, which must be on the class path */
     static Set<String> of(Path classes, ClassLoader loader) {
         PublicApi api = new PublicApi();
-        types(classes, loader).forEach(api::add);
+        // This class would make the types of the subpackages a part of the record.
+        types(classes, loader).stream()
+                .filter(type -> !type.getName().equals(OURS + "client.Internals"))
+                .forEach(api::add);
         return api.lines;
     }
 

@@ -3,7 +3,6 @@ package io.flomd.raft.workaround;
 import io.flomd.raft.storage.ConfigurationFile;
 import io.flomd.raft.storage.MetadataFile;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;

@@ -22,7 +22,8 @@ public final class ElectionTimeout {
      * The private flag that makes Ratis use its "first election" timeouts. Unlike the regular timeouts, those can be
      * changed at run time.
      */
-    private static final Field IS_FIRST = RatisFields.of("org.apache.ratis.server.impl.RaftServerImpl", "firstElectionSinceStartup");
+    private static final Field IS_FIRST =
+            RatisFields.of("org.apache.ratis.server.impl.RaftServerImpl", "firstElectionSinceStartup");
 
     private final long usualMillis;
     /** The last term in which a leader was known, or the term at startup. */

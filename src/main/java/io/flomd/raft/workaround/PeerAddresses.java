@@ -73,7 +73,8 @@ public final class PeerAddresses {
                     .computeIfAbsent(
                             RaftPeer.newBuilder(member).setAddress(of(member)).build())
                     .get();
-            return List.of((ManagedChannel) RatisFields.read(ENTRY_CHANNEL, client), (ManagedChannel) RatisFields.read(HEARTBEAT_CHANNEL, client));
+            return List.of((ManagedChannel) RatisFields.read(ENTRY_CHANNEL, client), (ManagedChannel)
+                    RatisFields.read(HEARTBEAT_CHANNEL, client));
         } catch (IOException e) {
             // This node is shutting down, or Ratis is replacing the channels.
             return List.of();

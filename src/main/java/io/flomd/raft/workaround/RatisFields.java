@@ -1,6 +1,7 @@
 package io.flomd.raft.workaround;
 
 import java.lang.reflect.Field;
+
 /** Opens the private fields of Ratis on which the workarounds depend. */
 final class RatisFields {
     private RatisFields() {}
