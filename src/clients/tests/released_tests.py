@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import NamedTuple
 from xml.etree import ElementTree
 
+from class_files import remove_from_names
 from service import CLIENTS, PROJECT
 
 RELEASES = ("14b7b1b", "72a7151", "b342fa7")
@@ -32,6 +33,8 @@ MAVEN = ("mvn", "-B", "-ntp")
 NOT_RUN = "(not run)"
 HANGS = "timed out"
 HANG_SECONDS = 30
+# Releases up to 1.2.0 have these internal classes in the package of the client, where their tests inspect them.
+SUBPACKAGES = r"(?<=io/flomd/client/)(connection/|failover/|lease/|transport/(?=ChangeSignal|RunAll|SleepDetector))"
 
 
 class Failure(NamedTuple):
@@ -104,9 +107,18 @@ class Release:
         # Classes that no longer exist stay too, so that all tests load. BackwardCompatibilityTest finds public ones.
         for library in ("flomd-client.jar", "flomd-spring-boot-starter.jar"):
             with zipfile.ZipFile(TARGET / library) as jar:
-                jar.extractall(classes, [name for name in jar.namelist() if name.startswith("io/")])
+                for name in jar.namelist():
+                    if name.startswith("io/") and name.endswith(".class"):
+                        self._add_class(name, jar.read(name))
         # This test compares source files with each other, and uses no library.
         (self.folder / "src/test/java/io/flomd/spring/PropertyMetadataTest.java").unlink(missing_ok=True)
+
+    def _add_class(self, name: str, content: bytes) -> None:
+        if not (self.folder / "src/main/java/io/flomd/client/connection").exists():
+            name, content = re.sub(SUBPACKAGES, "", name), remove_from_names(content, SUBPACKAGES)
+        file = self._target / "classes" / name
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_bytes(content)
 
     def test(self, parts: Sequence[str], omitted: list[str]) -> Outcome:
         """Run the scenarios, the samples, or any parts that consist of unit tests, which then share their JVMs."""

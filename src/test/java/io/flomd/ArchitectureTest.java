@@ -46,7 +46,9 @@ class ArchitectureTest {
                     List.of("Waits.await()", "Waits.tell()", "Waits.lockInside()", "Waits.lockDeepInside()")),
             Map.entry(
                     "the state machines of the client are pure",
-                    List.of("Failover.thread", "Failover.socket", "Failover.clock")),
+                    List.of("Failover.thread", "Failover.socket", "Failover.clock", "ConnectionSession.clock")),
+            Map.entry("the client has layers", List.of("Failover.session")),
+            Map.entry("the client hides its layers", List.of("Command.failover")),
             Map.entry("subpackages are free of cycles", List.of("cli -> ", "cli.options -> ")),
             Map.entry("packages are free of cycles", List.of("table -> ", "wire -> ")),
             Map.entry("table uses nothing but the plain JDK", List.of("LockTable.file", "LockTable.atomic")),

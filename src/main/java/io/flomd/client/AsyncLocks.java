@@ -1,6 +1,8 @@
 package io.flomd.client;
 
-import io.flomd.client.LockAcquirer.Grant;
+import io.flomd.client.connection.LockAcquirer.Grant;
+import io.flomd.client.failover.Refusals;
+import io.flomd.client.lease.LeaseLockHandle;
 import io.flomd.client.transport.AsyncThreads;
 import io.flomd.client.transport.DaemonThread;
 import java.util.Objects;

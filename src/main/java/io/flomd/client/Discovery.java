@@ -1,5 +1,8 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.ConnectAttempt;
+import io.flomd.client.connection.HostResolver;
+import io.flomd.client.connection.QuerySocket;
 import io.flomd.client.transport.TcpTransport;
 import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage;

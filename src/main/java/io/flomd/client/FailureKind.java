@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.failover.ProtocolMismatchException;
 import io.flomd.wire.ReturnCode;
 
 /**
@@ -43,7 +44,7 @@ public enum FailureKind {
     }
 
     /** Marks a failure whose return code, which FLoM prescribes, does not reveal its kind. */
-    <T extends FlomException> T mark(T failure) {
+    public <T extends FlomException> T mark(T failure) {
         failure.kind = this;
         return failure;
     }

@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.LockHandle;
+import io.flomd.client.failover.ThreadTask;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.text.EscapedText;

@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.flomd.client.failover.ThreadTask;
 import io.flomd.resource.ResourceName;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.ConnectAttempt;
+import io.flomd.client.failover.Refusals;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.wire.CompoundAttributes;

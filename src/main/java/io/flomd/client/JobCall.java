@@ -1,5 +1,12 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.Connection;
+import io.flomd.client.connection.ConnectionRequest;
+import io.flomd.client.connection.LeaseRpc;
+import io.flomd.client.failover.Call;
+import io.flomd.client.failover.Refusals;
+import io.flomd.client.failover.WaitRule;
+import io.flomd.client.lease.LeaseDriver;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobMessage.Step;
 import io.flomd.resource.JobPeriod;

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import io.flomd.client.failover.Call;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.Losses;
+
 /**
  * Interrupts the thread that created it when a lock is lost. Thread-safe.
  *

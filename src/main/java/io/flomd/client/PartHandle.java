@@ -1,5 +1,7 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.LockHandle;
+import io.flomd.client.transport.SleepDetector;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import java.time.Duration;

@@ -1,5 +1,13 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.LockAcquirer;
+import io.flomd.client.connection.LockHandle;
+import io.flomd.client.failover.Call;
+import io.flomd.client.failover.OutageLimit;
+import io.flomd.client.failover.Refusals;
+import io.flomd.client.lease.LeaseDriver;
+import io.flomd.client.lease.LeaseLockHandle;
+import io.flomd.client.lease.LeaseSession;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

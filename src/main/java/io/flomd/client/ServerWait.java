@@ -1,5 +1,8 @@
 package io.flomd.client;
 
+import io.flomd.client.failover.Call;
+import io.flomd.client.failover.Patience;
+import io.flomd.client.failover.WaitRule;
 import io.flomd.client.transport.Times;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -1,5 +1,10 @@
 package io.flomd.client;
 
+import io.flomd.client.connection.LockHandle;
+import io.flomd.client.connection.Losses;
+import io.flomd.client.failover.Call;
+import io.flomd.client.transport.RunAll;
+import io.flomd.client.transport.SleepDetector;
 import io.flomd.client.transport.Times;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.RequestNames;

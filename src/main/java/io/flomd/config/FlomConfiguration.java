@@ -1,5 +1,7 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.EffectiveFlomConf;
+import io.flomd.config.settings.SettingsConfiguration;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -1,5 +1,6 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.FlomProperties;
 import io.flomd.observability.Meters;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;

@@ -1,5 +1,10 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.ClusterProperties;
+import io.flomd.config.settings.EffectiveLimits;
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.LockingProperties;
+import io.flomd.config.settings.ServerProperties;
 import io.flomd.engine.DeadlineTimer;
 import io.flomd.engine.DeadlockDetector;
 import io.flomd.engine.EngineClock;

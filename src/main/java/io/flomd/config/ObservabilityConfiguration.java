@@ -1,6 +1,9 @@
 package io.flomd.config;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.flomd.config.settings.EffectiveLimits;
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.discovery.DiscoveryResponder;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.SlewingClock;

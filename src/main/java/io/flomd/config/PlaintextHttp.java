@@ -1,5 +1,6 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.socket.TlsDetector;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

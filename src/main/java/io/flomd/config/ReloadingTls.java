@@ -1,5 +1,6 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.StartException;
 import io.flomd.observability.LockMeters;
 import io.flomd.observability.Meters;
 import io.flomd.observability.SafeCounter;

@@ -1,5 +1,7 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.StartException;
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.server.ServerSettings;
 import io.flomd.tls.TlsIdentity;
 import io.netty.buffer.ByteBufAllocator;

@@ -1,5 +1,15 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.BoundValues;
+import io.flomd.config.settings.ClusterProperties;
+import io.flomd.config.settings.FlomConfSource;
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.IneffectiveSettingsCheck;
+import io.flomd.config.settings.LockingProperties;
+import io.flomd.config.settings.SettingsConfiguration;
+import io.flomd.config.settings.SettingsLocations;
+import io.flomd.config.settings.StartFailureAnalyzer;
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.table.model.LockLimits;
 import java.io.File;
 import java.nio.file.Path;

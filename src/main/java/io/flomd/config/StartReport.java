@@ -1,5 +1,11 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.ClusterProperties;
+import io.flomd.config.settings.EffectiveFlomConf;
+import io.flomd.config.settings.EffectiveLimits;
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.SettingsLocations;
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.server.FlomServer;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;

@@ -1,5 +1,7 @@
 package io.flomd.config;
 
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.ServerProperties;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.observability.ServiceStatus;
 import io.flomd.text.EscapedText;

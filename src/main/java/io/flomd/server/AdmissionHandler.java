@@ -2,7 +2,11 @@ package io.flomd.server;
 
 import io.flomd.engine.LockSession;
 import io.flomd.observability.ClientLog;
-import io.flomd.server.ServerListener.Rejection;
+import io.flomd.server.protocol.ClientIdentity;
+import io.flomd.server.protocol.Conversation;
+import io.flomd.server.protocol.EffectInbox;
+import io.flomd.server.protocol.LockAnswers;
+import io.flomd.server.protocol.ServerListener.Rejection;
 import io.flomd.socket.TlsDetector;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.tls.PeerNames;

@@ -4,6 +4,7 @@ import io.flomd.observability.LockMeters;
 import io.flomd.observability.MeterNames;
 import io.flomd.observability.Meters;
 import io.flomd.observability.SafeCounter;
+import io.flomd.server.protocol.ServerListener;
 import io.flomd.wire.MalformedMessageException;
 import java.util.HashMap;
 import java.util.Map;

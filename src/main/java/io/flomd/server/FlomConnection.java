@@ -1,8 +1,10 @@
 package io.flomd.server;
 
 import io.flomd.observability.ClientLog;
-import io.flomd.server.ServerListener.Loss;
-import io.flomd.server.ServerListener.Violation;
+import io.flomd.server.protocol.ClientLink;
+import io.flomd.server.protocol.Conversation;
+import io.flomd.server.protocol.ServerListener.Loss;
+import io.flomd.server.protocol.ServerListener.Violation;
 import io.flomd.socket.ProcessEndWatch;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;

@@ -1,6 +1,7 @@
 package io.flomd.server;
 
 import io.flomd.engine.LeaseSecret;
+import io.flomd.server.protocol.ClientIdentity;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.wire.FlomMessage;

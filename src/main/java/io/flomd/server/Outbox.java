@@ -1,7 +1,7 @@
 package io.flomd.server;
 
-import io.flomd.server.ClientLink.CloseMode;
-import io.flomd.server.ServerListener.Violation;
+import io.flomd.server.protocol.ClientLink.CloseMode;
+import io.flomd.server.protocol.ServerListener.Violation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

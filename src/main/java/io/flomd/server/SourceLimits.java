@@ -1,6 +1,6 @@
 package io.flomd.server;
 
-import io.flomd.server.ServerListener.Rejection;
+import io.flomd.server.protocol.ServerListener.Rejection;
 import io.flomd.table.model.SessionInfo;
 import java.util.HashMap;
 import java.util.Iterator;

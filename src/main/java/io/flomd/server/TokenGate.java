@@ -1,5 +1,6 @@
 package io.flomd.server;
 
+import io.flomd.server.protocol.ClientIdentity;
 import io.flomd.tls.PeerNames;
 import io.flomd.wire.TokenLines;
 import io.netty.buffer.ByteBuf;

@@ -5,16 +5,17 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -137,18 +138,6 @@ public final class ArchitectureRules {
     /** The only package that may use Ratis, so that a standalone server loads none of its classes. */
     private static final String RATIS_USER = "raft";
 
-    /** The classes that implement the protocol independently of the transport. */
-    private static final Set<String> CONVERSATION = Set.of(
-            "Conversation",
-            "ClientRequests",
-            "EffectAnswers",
-            "ConversationContext",
-            "ClientLink",
-            "EffectInbox",
-            "LockAnswers",
-            "LeaseRequests",
-            "RequestValidator");
-
     private static final String NULLNESS = "org.jspecify.annotations";
     private static final String GUARDS = "com.google.errorprone.annotations.concurrent";
 
@@ -175,10 +164,12 @@ public final class ArchitectureRules {
                 "subpackages are free of cycles",
                 slices().matching(base + ".(**)")
                         .that(DescribedPredicate.describe(
-                                "are in cli, raft, spring or table",
-                                slice -> slice.getNamePart(1).matches("(cli|raft|spring|table)\\b.*")))
+                                "are in cli, config, raft, server, spring or table",
+                                slice -> slice.getNamePart(1).matches("(cli|config|raft|server|spring|table)\\b.*")))
                         .should()
                         .beFreeOfCycles());
+        rules.put("the client has layers", clientHasLayers());
+        rules.put("the client hides its layers", clientHidesItsLayers());
         rules.put("the client does not wait inside a monitor", new MonitorRule(inside("client")).rule());
         rules.put("the state machines of the client are pure", StateMachineRule.of(base));
         rules.putAll(new DeterminismRules(base).all());
@@ -243,9 +234,7 @@ public final class ArchitectureRules {
     private ArchRule theConversationKnowsNoTransport() {
         return noClasses()
                 .that()
-                .resideInAPackage(inside("server"))
-                .and(DescribedPredicate.describe(
-                        "belong to the conversation", type -> CONVERSATION.contains(outermost(type))))
+                .resideInAPackage(inside("server.protocol"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "reactor..", "org.springframework..");
@@ -260,8 +249,34 @@ public final class ArchitectureRules {
                 .resideInAPackage("org.apache.ratis..");
     }
 
-    private static String outermost(JavaClass type) {
-        return type.getEnclosingClass().map(ArchitectureRules::outermost).orElse(type.getSimpleName());
+    /** The API uses all subpackages of the client and is used by them, so they cannot be checked for cycles. */
+    private ArchRule clientHasLayers() {
+        return layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .withOptionalLayers(true)
+                .layer("lease")
+                .definedBy(inside("client.lease"))
+                .layer("connection")
+                .definedBy(inside("client.connection"))
+                .layer("failover")
+                .definedBy(inside("client.failover"))
+                .layer("transport")
+                .definedBy(inside("client.transport"))
+                .whereLayer("lease")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("connection")
+                .mayOnlyBeAccessedByLayers("lease")
+                .whereLayer("failover")
+                .mayOnlyBeAccessedByLayers("lease", "connection");
+    }
+
+    private ArchRule clientHidesItsLayers() {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackage(inside("client"))
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(Pattern.quote(base) + "\\.client\\.((lease|connection|failover)\\..*|Internals)");
     }
 
     private ArchRule springStaysAtTheEdge() {

@@ -24,7 +24,7 @@ final class StateMachineRule {
     static ArchRule of(String base) {
         return noClasses()
                 .that()
-                .haveNameMatching(Pattern.quote(base) + "\\.client\\.(" + MACHINES + ")(\\$.*)?")
+                .haveNameMatching(Pattern.quote(base) + "\\.client\\.\\w+\\.(" + MACHINES + ")(\\$.*)?")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "it leads to a clock, randomness, a thread or a socket",

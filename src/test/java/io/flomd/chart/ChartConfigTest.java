@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.config.FlomProperties;
-import io.flomd.config.ServerProperties;
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.ServerProperties;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import io.flomd.testing.SystemRequirements;

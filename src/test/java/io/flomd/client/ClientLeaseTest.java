@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.LockNotAcquiredException.Reason;
+import io.flomd.client.lease.LeaseDriver;
+import io.flomd.client.lease.LeaseLockHandle;
 import io.flomd.server.TestServer;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;

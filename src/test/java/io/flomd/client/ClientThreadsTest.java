@@ -3,6 +3,11 @@ package io.flomd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.flomd.client.connection.Connection;
+import io.flomd.client.connection.ConnectionPool;
+import io.flomd.client.connection.Heartbeat;
+import io.flomd.client.failover.Failover;
+import io.flomd.client.transport.SleepDetector;
 import io.flomd.client.transport.TcpTransport;
 import io.flomd.testing.MostlyWaits;
 import java.io.OutputStream;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.client.failover.Call;
 import io.flomd.resource.LockMode;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.flomd.client.HoldRecord.Use;
+import io.flomd.client.connection.Losses;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import java.util.ArrayList;

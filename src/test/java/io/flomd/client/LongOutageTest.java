@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.client.failover.Failover;
+import io.flomd.client.failover.Patience;
+import io.flomd.client.failover.Refusals;
 import io.flomd.server.TestServer;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.client.transport.SleepDetector;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ServerPlace;
 import java.time.Duration;

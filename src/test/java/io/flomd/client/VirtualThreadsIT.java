@@ -2,6 +2,7 @@ package io.flomd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.client.connection.ConnectAttempt;
 import io.flomd.client.transport.TcpTransport;
 import io.flomd.client.transport.Transport;
 import io.flomd.engine.EngineClock;

@@ -3,6 +3,10 @@ package io.flomd.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.config.settings.AutoLimit;
+import io.flomd.config.settings.Bound;
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.ServerProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

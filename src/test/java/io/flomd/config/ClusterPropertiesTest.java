@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.config.settings.AutoLimit;
+import io.flomd.config.settings.ClusterProperties;
+import io.flomd.config.settings.StartException;
+import io.flomd.config.settings.TextRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,6 +3,9 @@ package io.flomd.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.config.settings.Bound;
+import io.flomd.config.settings.FlomProperties;
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.observability.Meters;
 import io.flomd.web.ApiMeters;
 import io.flomd.web.BrowserSecurityFilter;

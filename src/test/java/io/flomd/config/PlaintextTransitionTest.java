@@ -9,6 +9,7 @@ import io.flomd.client.ClientToken;
 import io.flomd.client.FlomClient;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.observability.Meters;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.config.settings.StartException;
+import io.flomd.config.settings.TlsProperties;
 import io.flomd.observability.Meters;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;

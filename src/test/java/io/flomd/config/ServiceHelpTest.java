@@ -2,6 +2,7 @@ package io.flomd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.config.settings.FlomKey;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

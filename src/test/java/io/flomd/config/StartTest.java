@@ -51,7 +51,7 @@ import org.springframework.mock.env.MockEnvironment;
 /** Starts the complete server in this JVM, on free loopback ports. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
-class StartTest {
+public class StartTest {
     private static final String NO_HTTP = "--spring.main.web-application-type=none";
 
     @Test
@@ -412,7 +412,7 @@ class StartTest {
         }
     }
 
-    static ConfigurableApplicationContext start(String... arguments) {
+    public static ConfigurableApplicationContext start(String... arguments) {
         // Add a default only if the argument is absent, because Spring joins the values of a repeated argument.
         List<String> all = new ArrayList<>(List.of(arguments));
         for (String port : List.of("--flom.daemon.unicast-port=", "--flom.daemon.multicast-port=", "--server.port=")) {

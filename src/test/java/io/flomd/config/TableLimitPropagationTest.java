@@ -2,7 +2,11 @@ package io.flomd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.config.EffectiveLimits.Heap;
+import io.flomd.config.settings.Bound;
+import io.flomd.config.settings.EffectiveLimits;
+import io.flomd.config.settings.EffectiveLimits.Heap;
+import io.flomd.config.settings.LockingProperties;
+import io.flomd.config.settings.ServerProperties;
 import io.flomd.table.CommandCodec;
 import io.flomd.table.LockTable;
 import io.flomd.table.WholeTable;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.observability.MeterNames;
 import io.flomd.observability.Meters;
-import io.flomd.server.ServerListener.Loss;
-import io.flomd.server.ServerListener.Rejection;
-import io.flomd.server.ServerListener.Violation;
+import io.flomd.server.protocol.ServerListener.Loss;
+import io.flomd.server.protocol.ServerListener.Rejection;
+import io.flomd.server.protocol.ServerListener.Violation;
 import io.flomd.wire.MalformedMessageException.Reason;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;

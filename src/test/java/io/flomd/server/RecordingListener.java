@@ -1,11 +1,12 @@
 package io.flomd.server;
 
+import io.flomd.server.protocol.ServerListener;
 import io.flomd.wire.MalformedMessageException;
 import java.util.List;
 import java.util.Locale;
 
 /** Records the events of connections as text. */
-record RecordingListener(List<String> seen) implements ServerListener {
+public record RecordingListener(List<String> seen) implements ServerListener {
     @Override
     public void onConnected(String transport) {
         seen.add("connected " + transport);

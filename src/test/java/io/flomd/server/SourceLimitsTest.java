@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.access.AccessRules;
-import io.flomd.server.ServerListener.Rejection;
+import io.flomd.server.protocol.ServerListener.Rejection;
 import io.flomd.table.model.SessionInfo;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -42,7 +42,7 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
     public static final String PEER_ID = "5f0c1e2d3b4a59687766554433221100";
 
     /** Default limits for leases. */
-    static final LeaseBounds LEASES = settings("127.0.0.1").leases();
+    public static final LeaseBounds LEASES = settings("127.0.0.1").leases();
 
     public final List<String> seen = new CopyOnWriteArrayList<>();
     /** Whether the draining server has sent its refusals to all clients. */

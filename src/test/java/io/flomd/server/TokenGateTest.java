@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.access.AccessSubject;
 import io.flomd.conformance.Rule;
+import io.flomd.server.protocol.ClientIdentity;
 import io.flomd.tls.PeerNames;
 import io.flomd.wire.TokenLines;
 import io.netty.buffer.Unpooled;

@@ -1,7 +1,7 @@
 package io.flomd.simulation;
 
-import io.flomd.client.PlayedSession;
-import io.flomd.client.PlayedSession.Socket;
+import io.flomd.client.lease.PlayedSession;
+import io.flomd.client.lease.PlayedSession.Socket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,15 +24,16 @@ class ClientSimulationTest {
 
     enum Fault {
         LEASE_COUNTED_FROM_THE_ANSWER(
-                481, "client/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
+                481, "client/lease/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
         LEASE_ENDED_WHILE_HOLDERS_STOP(
-                206, "client/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
-        ONE_LONG_ATTEMPT(17, "client/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
-        LATE_ANSWERS_IGNORED(197, "client/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
-        NO_WAIT_FOR_A_SERVER(0, "client/Patience", "of", "mayWait", "false", "has given up"),
+                206, "client/lease/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
+        ONE_LONG_ATTEMPT(
+                17, "client/failover/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
+        LATE_ANSWERS_IGNORED(197, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
+        NO_WAIT_FOR_A_SERVER(0, "client/failover/Patience", "of", "mayWait", "false", "has given up"),
         PROMISE_CONFIRMED_BUT_STILL_TRUSTED(
                 541,
-                "client/LeaseValidity",
+                "client/lease/LeaseValidity",
                 "untilNanos",
                 "untilNanos",
                 "(heard > 0 ? trust.confirmedNanos() + 90_000_000_000L : $)",
@@ -42,7 +43,8 @@ class ClientSimulationTest {
                 14, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "relies on a promise"),
         LAST_NODE_PROMISES_NOTHING(
                 250, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
-        REQUESTS_NOT_SENT_AGAIN(83, "client/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
+        REQUESTS_NOT_SENT_AGAIN(
+                83, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 
         /**
          * The seed at which the search begins. A change to the simulation makes the search longer, but does not fail

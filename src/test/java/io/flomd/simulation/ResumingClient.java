@@ -1,6 +1,6 @@
 package io.flomd.simulation;
 
-import io.flomd.client.PlayedSession.Socket;
+import io.flomd.client.lease.PlayedSession.Socket;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;

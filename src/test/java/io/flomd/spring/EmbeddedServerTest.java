@@ -8,7 +8,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockLoss;
 import io.flomd.client.LockRequest;
-import io.flomd.config.FlomProperties;
+import io.flomd.config.settings.FlomProperties;
 import io.flomd.embedded.EmbeddedServer;
 import io.flomd.embedded.EmbeddedServerAutoConfiguration;
 import java.time.Duration;

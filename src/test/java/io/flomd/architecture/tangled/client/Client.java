@@ -11,7 +11,7 @@ public final class Client {
     public @Nullable LockTable table;
     public @Nullable Channel channel;
 
-    static long now() {
+    public static long now() {
         return System.nanoTime();
     }
 }

@@ -1,0 +1,52 @@
+package io.flomd.client.connection;
+
+import io.flomd.client.ClientToken;
+import io.flomd.client.FlomException;
+import io.flomd.client.transport.TcpTransport;
+import io.flomd.text.EscapedText;
+import io.flomd.wire.ReturnCode;
+import io.flomd.wire.TokenLines;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+
+/** Presents a {@link ClientToken} on a new TLS connection. */
+record TokenExchange(Supplier<String> token) {
+    /** Sends the token, and throws unless the server accepts it. */
+    void presentTo(TcpTransport server) throws IOException {
+        server.write((TokenLines.TOKEN + current() + "\n").getBytes(StandardCharsets.US_ASCII));
+        InputStream in = server.stream().getInputStream();
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= ' ' && line.length() < TokenLines.MAX_BYTES; next = in.read()) {
+            line.append((char) next);
+        }
+        String answer = line.toString();
+        if (answer.startsWith(TokenLines.DENIED)) {
+            throw new FlomException(
+                    ReturnCode.INVALID_OPTION,
+                    "server " + server.server() + " rejected the token: "
+                            + EscapedText.plain(answer.substring(TokenLines.DENIED.length())));
+        } else if (!answer.equals(TokenLines.ACCEPTED)) {
+            throw new IOException("it did not answer the token; it may be stopping, or be older than flomd 1.1.0");
+        }
+    }
+
+    private String current() {
+        String text;
+        try {
+            // A token that was read from a file may begin with a byte order mark.
+            text = token.get().replace("\uFEFF", "").strip();
+        } catch (RuntimeException e) {
+            throw e instanceof FlomException known
+                    ? known
+                    : new FlomException(ReturnCode.INVALID_OPTION, "the token is not available: " + e, e);
+        }
+        if (!text.matches("[!-~]+")) {
+            throw new FlomException(
+                    ReturnCode.INVALID_OPTION,
+                    "the token must consist of visible ASCII characters; if its file is UTF-16, save it as UTF-8");
+        }
+        return text;
+    }
+}

@@ -1,0 +1,82 @@
+package io.flomd.client.lease;
+
+import io.flomd.client.ClientSettings;
+import io.flomd.client.connection.LeaseRpc;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.LeaseRequestAttributes;
+import io.flomd.wire.PromiseAttributes;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection of a {@link LeaseSession}. The fields are what the session knows about it, and the abstract methods
+ * are the session's actions. An implementation only queues an action: it must neither block nor call the session.
+ */
+abstract class LeaseLink {
+    /** What a message about a lease asks for. */
+    enum Purpose {
+        OPEN,
+        RENEW,
+        /** Ends the lease, or sets the time for which it outlives the client. */
+        FINISH,
+        /** Ends an earlier lease that the client has given up. */
+        REVOKE
+    }
+
+    /**
+     * A message about a lease itself, as opposed to one of its locks.
+     *
+     * @param ttlMillis the new time to live; 0 ends the lease, and null renews it
+     * @param attachment the number with which crash detection attaches the lease to this connection, or 0
+     * @param givenUp the highest promise on which the client no longer relies
+     * @param coversLocks whether the state of every lock was sent on this connection before the message
+     */
+    record Message(
+            Purpose purpose,
+            String secret,
+            @Nullable Long ttlMillis,
+            long attachment,
+            long givenUp,
+            boolean coversLocks,
+            long sentNanos) {
+        /** Builds the message. The address is that of the connection if the lease is attached to it, or null. */
+        FlomMessage.LockRequest onWire(ClientSettings settings, @Nullable String address, @Nullable String process) {
+            LeaseRequestAttributes attributes = address == null
+                    ? LeaseRequestAttributes.ofLease(secret, ttlMillis)
+                    : LeaseRequestAttributes.ofAttached(secret, ttlMillis, attachment + "@" + address);
+            FlomMessage.LockRequest message = LeaseRpc.message(settings, attributes, process);
+            return purpose == Purpose.REVOKE ? message : message.promising(new PromiseAttributes(givenUp, null));
+        }
+    }
+
+    /** The messages about a lease that await their answers, oldest first. */
+    final Queue<Message> unanswered = new ArrayDeque<>(2);
+
+    String server = "";
+    /** The number of addresses that were known when the connection was made, or 0 until then. */
+    int addressCount;
+    /** When the connection was made, or when the server last sent something. */
+    long heardNanos;
+
+    final boolean isConnected() {
+        return addressCount > 0;
+    }
+
+    final void ask(Message message) {
+        unanswered.add(message);
+        send(message);
+    }
+
+    abstract void send(Message message);
+
+    /** Sends a message about a lock. */
+    abstract void send(FlomMessage message);
+
+    /**
+     * Closes the connection, or aborts the attempt to open it.
+     *
+     * @param isFinished whether the server has confirmed the final message of the lease on it
+     */
+    abstract void close(boolean isFinished);
+}

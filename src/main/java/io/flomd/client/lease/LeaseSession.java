@@ -1,0 +1,478 @@
+package io.flomd.client.lease;
+
+import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomException;
+import io.flomd.client.LockLoss;
+import io.flomd.client.connection.Losses;
+import io.flomd.client.failover.Failover;
+import io.flomd.client.failover.Failover.Round;
+import io.flomd.client.failover.Patience;
+import io.flomd.client.failover.Refusals;
+import io.flomd.client.failover.SessionTimeout;
+import io.flomd.client.lease.LeaseLink.Purpose;
+import io.flomd.client.transport.Times;
+import io.flomd.wire.FlomMessage.LockAnswer;
+import io.flomd.wire.LeaseReplyAttributes;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a client's lease. Events and the time go in, and actions on {@link LeaseLink}s come out.
+ *
+ * <pre>
+ * State    Event                                      Next     Action
+ * -------  -----------------------------------------  -------  -----------------------------------------------
+ * IDLE     a request, or open                         OPENING  choose a secret, and ask a server to open it
+ * OPENING  a server confirms                          OPEN     send all requests
+ * OPENING  a round fails, and nobody waits            IDLE
+ * OPEN     a renewal is due, a request is unanswered  OPEN     ask a server to renew
+ *          or the host has slept
+ * OPEN     the connection ends                        OPEN     ask a server to renew
+ * OPEN     a server confirms on a new connection      OPEN     send the state of all requests again
+ * OPEN     a stopping server promises                 OPEN     trust the grace time instead of the time to live
+ * OPEN     a server confirms a renewal after that     OPEN     give the promise up, and only then say so
+ * OPEN     a renewal is due, and nobody used it       ENDING   ask the server to end the lease
+ * OPEN     the trusted time passes                    IDLE     lose the locks, restart the waiting requests,
+ *                                                              and end the lease once its holders have stopped
+ * OPEN     a server no longer has the lease           IDLE     lose the locks, restart the waiting requests
+ * ENDING   an answer or a failure                     IDLE
+ * ENDING   a request, or open                         OPENING  as in IDLE
+ * any      close, with nothing to deliver             CLOSED   fail the waiting requests
+ * any      close                                      CLOSING  withdraw requests, and send the final message
+ * CLOSING  a server confirms it, or the time passes   CLOSED
+ * </pre>
+ *
+ * <p>{@link LeaseValidity} says how long the lease can be trusted. A lost lease is never revived.
+ *
+ * <p>The class has no clock, threads or sockets. The caller invokes {@link #onTime} before every other event, and at
+ * {@link #dueNanos}. Not thread-safe.
+ */
+public final class LeaseSession implements LeaseLinks.Owner {
+    static final int MAX_ABANDONED = 16;
+
+    /** Renewal intervals differ between leases by up to this fraction, so that clients do not renew together. */
+    private static final double JITTER = 0.1;
+
+    /** A server that owes an answer and says nothing for this long is asked for a renewal, to see if it is alive. */
+    private static final long QUIET_NANOS = 1_000_000_000;
+
+    private enum State {
+        IDLE,
+        OPENING,
+        OPEN,
+        ENDING,
+        CLOSING,
+        CLOSED
+    }
+
+    /** The actions that concern no existing connection. They must neither block nor call the session. */
+    interface Environment {
+        String newSecret();
+
+        /** Begins to open a connection. The outcome is {@link #onConnected} or {@link #onFailure}. */
+        LeaseLink connect(Failover.Attempt attempt);
+    }
+
+    /** The lease and the number of a request that is first sent by other means. */
+    record Reserved(String secret, long number) {}
+
+    private final Environment environment;
+    private final long ttlMillis;
+    private final LeaseLinks links;
+    private final SessionRequests requests = new SessionRequests();
+    /** The calls that wait for the lease to open. */
+    private final Set<Patience> openers = new LinkedHashSet<>();
+    /** The secrets of lost leases that may still exist, with the moments by which their holders have stopped. */
+    private final Map<String, Long> abandoned = new LinkedHashMap<>();
+
+    private State state = State.IDLE;
+    private String secret = "";
+    private String server = "";
+    private LeaseValidity validity = new LeaseValidity();
+    /** Whether the lease was opened by a server that {@code flom} has started. */
+    private boolean isOnTemporaryServer;
+
+    private long renewalNanos;
+    /** Whether the lease was needed since the last renewal or failed round. */
+    private boolean isUsed;
+
+    /** When the host last woke from sleep, during which the clock stood still. */
+    private long wakeNanos;
+    /** Whether a server has confirmed the lease and the state of its locks since then. */
+    private boolean isConfirmed = true;
+    /** How long the host has slept since the lease was last confirmed. Meaningful only while it is unconfirmed. */
+    private long sleptNanos;
+
+    private long attachment;
+    private @Nullable LeaseLink attached;
+    private long closeByNanos = Times.NEVER;
+    private long finalTtlMillis;
+    private boolean staysForPromise;
+
+    LeaseSession(ClientSettings settings, Failover failover, Environment environment) {
+        this.environment = environment;
+        this.ttlMillis = Times.millis(Objects.requireNonNull(settings.lease()));
+        this.links = new LeaseLinks(settings, failover, environment::connect, this);
+    }
+
+    /** Whether nothing can happen until the application calls again. */
+    boolean isAtRest() {
+        return state == State.CLOSED || (state == State.IDLE && requests.isEmpty());
+    }
+
+    /** Returns the secret of the lease, or null if there is none. */
+    @Nullable
+    String secret() {
+        return state == State.OPENING || state == State.OPEN ? secret : null;
+    }
+
+    @Nullable
+    LeaseLink link() {
+        return links.current();
+    }
+
+    /** Whether the lease is known to have survived the host's last sleep. */
+    boolean isTrusted(long nowNanos) {
+        return isConfirmed || validity.promisedNanos(sleptNanos, nowNanos) > 0;
+    }
+
+    /** Returns how much longer the lease is certainly valid, or null if it is not open. */
+    public @Nullable Duration left(long nowNanos) {
+        return state != State.OPEN
+                ? null
+                : Duration.ofNanos(
+                        isConfirmed ? validity.untilNanos() - nowNanos : validity.promisedNanos(sleptNanos, nowNanos));
+    }
+
+    /** Returns when {@link #onTime} has work, or {@link Times#NEVER}. */
+    long dueNanos() {
+        long own = Times.earlier(confirmByNanos(), links.isSearching() ? links.dueNanos() : nextRenewalNanos());
+        return Times.earlier(own, requests.dueNanos());
+    }
+
+    @Override
+    public long confirmByNanos() {
+        return Times.earlier(
+                validity.untilNanos(), staysForPromise && validity.isPromised() ? Times.NEVER : closeByNanos);
+    }
+
+    /** Describes the wait of some call for a server, or returns null if none is worth a message. */
+    @Nullable
+    String describeWait(long nowNanos) {
+        FlomException why = links.whyUnreachable(nowNanos);
+        if (why == null) {
+            return null;
+        }
+        return Stream.concat(openers.stream(), requests.undecided())
+                .map(call -> call.describeWait(why, nowNanos))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private long nextRenewalNanos() {
+        return state == State.OPEN ? Times.earlier(renewalNanos, requests.quietUntil(QUIET_NANOS)) : Times.NEVER;
+    }
+
+    void onTime(long nowNanos) {
+        if (Times.hasPassed(confirmByNanos(), nowNanos)) {
+            onSilence(nowNanos);
+        }
+        if (requests.onTime(links.whyUnreachable(nowNanos), nowNanos) || (state == State.IDLE && !openers.isEmpty())) {
+            use(nowNanos);
+        }
+        links.onTime(nowNanos);
+        if (!links.isSearching() && Times.hasPassed(nextRenewalNanos(), nowNanos)) {
+            state = checkUnused() ? State.ENDING : state;
+            links.seekConfirmation(nowNanos);
+        }
+    }
+
+    /** Handles a sleep of the host, after which the lease looks valid although it may have expired. */
+    void onWake(long lengthNanos, long nowNanos) {
+        sleptNanos = Math.min((isConfirmed ? 0 : sleptNanos) + lengthNanos, Times.MAX_NANOS);
+        wakeNanos = nowNanos;
+        isConfirmed = false;
+        if (state == State.OPEN) {
+            links.seekConfirmation(nowNanos);
+        }
+    }
+
+    /**
+     * Opens the lease if necessary. The call {@linkplain #isWaiting waits} until the lease has a server, which marks it
+     * as queued, or until its patience runs out.
+     */
+    void open(Patience call, long nowNanos) {
+        use(nowNanos);
+        if (state == State.OPEN && links.current() != null) {
+            call.onQueued(nowNanos);
+        } else if (secret() != null) {
+            openers.add(call);
+        }
+    }
+
+    boolean isWaiting(Patience call) {
+        return openers.contains(call);
+    }
+
+    void forget(Patience call) {
+        openers.remove(call);
+    }
+
+    Reserved reserve(long nowNanos) {
+        use(nowNanos);
+        return new Reserved(secret, requests.nextNumber());
+    }
+
+    /**
+     * Adds a request, and sends it if there is a connection.
+     *
+     * @param reserved the number under which it was already sent, or null
+     */
+    void submit(LeaseRequest request, @Nullable Reserved reserved, long nowNanos) {
+        use(nowNanos);
+        if (secret() == null) {
+            request.release(true);
+        }
+        long known = reserved != null && reserved.secret.equals(secret) ? reserved.number : 0;
+        request.wasSent = known != 0;
+        requests.add(request, known == 0 ? requests.nextNumber() : known, nowNanos);
+    }
+
+    /** Handles a change that the application has made to a request, such as its release. */
+    void onChanged(LeaseRequest request, long nowNanos) {
+        requests.update(request, nowNanos);
+    }
+
+    /**
+     * Closes the session.
+     *
+     * @param detachMillis for how long the lease outlives the client; 0 ends it
+     * @param left the locks that stay held for that time
+     * @param limitNanos how long to try to tell a server
+     */
+    void close(long detachMillis, Set<LeaseRequest> left, long limitNanos, long nowNanos) {
+        if (state == State.CLOSING || state == State.CLOSED) {
+            return;
+        }
+        state = State.CLOSING;
+        finalTtlMillis = detachMillis;
+        closeByNanos = nowNanos + limitNanos;
+        openers.clear();
+        requests.forEach(nowNanos, request -> {
+            if (!left.contains(request)) {
+                request.release(true);
+            }
+        });
+        proceed(nowNanos);
+    }
+
+    /** Makes {@link #close} wait for a server for as long as a promise holds. */
+    public void stayForPromise() {
+        staysForPromise = true;
+    }
+
+    /** Reverts {@link #stayForPromise}, and gives up a lease that only a promise keeps alive. */
+    public void stopStaying(long nowNanos) {
+        staysForPromise = false;
+        if (validity.isPromised()) {
+            onSilence(nowNanos);
+        }
+    }
+
+    void onConnected(LeaseLink link, String address, int addressCount, long nowNanos) {
+        link.server = address;
+        link.addressCount = addressCount;
+        link.heardNanos = nowNanos;
+        links.onConnected(link, nowNanos);
+    }
+
+    /** Handles a connection that could not be opened, or has ended. */
+    void onFailure(LeaseLink link, FlomException why, long nowNanos) {
+        if (!links.contains(link)) {
+            return;
+        } else if (state == State.ENDING) {
+            end(Losses.CLOSED, null, nowNanos);
+        } else {
+            links.onFailure(link, why, nowNanos);
+            proceed(nowNanos);
+        }
+    }
+
+    void onAnswer(LeaseLink link, LockAnswer answer, long nowNanos) {
+        if (!links.contains(link)) {
+            return;
+        }
+        link.heardNanos = nowNanos;
+        LeaseReplyAttributes reply = answer.lease();
+        if (reply == null) {
+            onFailure(link, Refusals.noLeases(link.server), nowNanos);
+        } else if (reply.request() == 0 && answer.step() == LockAnswer.FIRST) {
+            onLeaseReply(link, link.unanswered.remove(), reply, nowNanos);
+        } else if (reply.state().equals(LeaseReplyAttributes.PROMISED)) {
+            validity.onPromise(reply.promise(), reply.leftMillis(), nowNanos);
+        } else if (link == links.current() && reply.request() == 0) {
+            onEndedByServer(link, "has terminated the lease", nowNanos);
+        } else if (link == links.current()) {
+            requests.onAnswer(answer, reply, nowNanos);
+        }
+    }
+
+    private void onLeaseReply(LeaseLink link, LeaseLink.Message asked, LeaseReplyAttributes reply, long nowNanos) {
+        if (asked.purpose() == Purpose.REVOKE) {
+            abandoned.remove(asked.secret());
+        } else if (asked.purpose() == Purpose.FINISH) {
+            end(Losses.CLOSED, link, nowNanos);
+        } else if (reply.isTemporary() && asked.purpose() == Purpose.RENEW && !isOnTemporaryServer) {
+            onFailure(link, Refusals.temporary(link.server), nowNanos);
+        } else {
+            switch (reply.state()) {
+                case "opened", "renewed" -> onConfirmed(link, asked, reply, nowNanos);
+                case "no-lease", "lease-over" -> onEndedByServer(link, "no longer has the lease", nowNanos);
+                default -> onFailure(link, Refusals.ofLease(link.server, reply), nowNanos);
+            }
+        }
+    }
+
+    private void onConfirmed(LeaseLink link, LeaseLink.Message asked, LeaseReplyAttributes reply, long nowNanos) {
+        long sinceNanos = asked.sentNanos();
+        validity.onRenewed(sinceNanos, reply.leftMillis());
+        isOnTemporaryServer = reply.isTemporary();
+        double jitter = 1 + JITTER * secret.hashCode() / Integer.MAX_VALUE;
+        renewalNanos = sinceNanos + (long) (SessionTimeout.ofMillis(ttlMillis).heartbeatNanos() * jitter);
+        isConfirmed |= asked.coversLocks() && sinceNanos - wakeNanos >= 0;
+        state = state == State.OPENING ? State.OPEN : state;
+        openers.forEach(call -> call.onQueued(nowNanos));
+        openers.clear();
+        if (links.onConfirmed(link, nowNanos)) {
+            server = link.server;
+            requests.attach(link, nowNanos);
+        }
+        // Only the server of the current connection will make the next promise. A session that stays needs the time.
+        boolean mayGiveUp = link == links.current() && !staysForPromise;
+        if (mayGiveUp && validity.giveUpPromise(reply.promise(), sinceNanos, nowNanos)) {
+            renewalNanos = nowNanos;
+        }
+        requests.onRenewed(nowNanos);
+        proceed(nowNanos);
+    }
+
+    /** Asks for whatever confirmation the state still needs. */
+    private void proceed(long nowNanos) {
+        if (state == State.CLOSING && !hasFinalMessage()) {
+            end(Losses.CLOSED, null, nowNanos);
+        } else if (state == State.OPEN ? links.current() == null || !isConfirmed : state != State.IDLE) {
+            links.seekConfirmation(nowNanos);
+        }
+    }
+
+    /** A lease without locks expires by itself, so it is worth no new connection. */
+    private boolean hasFinalMessage() {
+        return links.isAnyConnected() || (validity.isKnown() && !requests.isEmpty());
+    }
+
+    @Override
+    public void ask(LeaseLink link, long nowNanos) {
+        long givenUp = validity.givenUp();
+        boolean isCurrent = link == links.current();
+        if (isCurrent && secret() == null) {
+            // The server handles messages in order, so its answer also confirms all releases.
+            link.ask(new LeaseLink.Message(Purpose.FINISH, secret, finalTtlMillis, 0, givenUp, true, nowNanos));
+            return;
+        } else if (!isCurrent) {
+            revokeAbandoned(link, nowNanos);
+        } else if (!isConfirmed) {
+            requests.refreshExpiries(nowNanos);
+        }
+        attachment += link == attached ? 0 : 1;
+        attached = link;
+        link.ask(
+                !validity.isKnown()
+                        ? new LeaseLink.Message(Purpose.OPEN, secret, ttlMillis, attachment, givenUp, false, nowNanos)
+                        : new LeaseLink.Message(Purpose.RENEW, secret, null, attachment, givenUp, isCurrent, nowNanos));
+    }
+
+    /** A connection uses one lease at a time, so only a new one can end earlier leases. */
+    private void revokeAbandoned(LeaseLink link, long nowNanos) {
+        for (Map.Entry<String, Long> lease : abandoned.entrySet()) {
+            if (Times.hasPassed(lease.getValue(), nowNanos)) {
+                link.ask(new LeaseLink.Message(Purpose.REVOKE, lease.getKey(), 0L, 0, 0, false, nowNanos));
+            }
+        }
+    }
+
+    @Override
+    public void onDetached(FlomException why, long nowNanos) {
+        requests.detach(why, nowNanos);
+    }
+
+    @Override
+    public void onRound(Round round, long nowNanos) {
+        // An overdue attempt is still under way, so even a call with only one round waits for it.
+        boolean isOver = !links.isAnyConnected();
+        openers.removeIf(call -> call.onRound(round, nowNanos) < 0 && isOver);
+        requests.onRound(round, nowNanos);
+        if (state == State.ENDING || (state == State.OPENING && checkUnused())) {
+            end(Losses.CLOSED, null, nowNanos);
+        }
+    }
+
+    private void use(long nowNanos) {
+        isUsed = true;
+        if (state == State.IDLE || state == State.ENDING) {
+            forgetLease(null);
+            state = State.OPENING;
+            secret = environment.newSecret();
+            isConfirmed = true;
+            links.seekConfirmation(nowNanos);
+        }
+    }
+
+    /** Returns whether nobody has needed the lease since the previous call. */
+    private boolean checkUnused() {
+        boolean isUnused = !isUsed && requests.isEmpty() && openers.isEmpty();
+        isUsed = false;
+        return isUnused;
+    }
+
+    /** Gives up a lease that may still exist. Until it is ended or expires, its locks block other clients. */
+    private void onSilence(long nowNanos) {
+        long stopByNanos = validity.stopByNanos();
+        boolean hasHolders = requests.hasHolders();
+        abandoned.put(secret, hasHolders ? stopByNanos : nowNanos);
+        if (abandoned.size() > MAX_ABANDONED) {
+            abandoned.remove(abandoned.keySet().iterator().next());
+        }
+        LockLoss why = new LockLoss(
+                LockLoss.Kind.CONNECTION_BROKEN, "no server renewed the lease in time; the last server was " + server);
+        forgetLease(null);
+        requests.forEach(nowNanos, request -> {
+            request.stopByNanos = request.grant == null ? null : (Long) stopByNanos;
+            request.onLeaseLost(why, hasHolders, nowNanos);
+        });
+    }
+
+    private void onEndedByServer(LeaseLink link, String what, long nowNanos) {
+        end(new LockLoss(LockLoss.Kind.CLOSED_BY_SERVER, "server " + link.server + " " + what), null, nowNanos);
+    }
+
+    private void end(LockLoss why, @Nullable LeaseLink finished, long nowNanos) {
+        forgetLease(finished);
+        requests.forEach(nowNanos, request -> request.onLeaseLost(why, false, nowNanos));
+    }
+
+    private void forgetLease(@Nullable LeaseLink finished) {
+        state = state == State.CLOSING ? State.CLOSED : State.IDLE;
+        validity = new LeaseValidity();
+        closeByNanos = Times.NEVER;
+        attached = null;
+        links.closeAll(finished);
+        requests.forgetLink();
+    }
+}

@@ -1,0 +1,235 @@
+package io.flomd.client.lease;
+
+import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomException;
+import io.flomd.client.Internals;
+import io.flomd.client.LockLoss;
+import io.flomd.client.LockRequest;
+import io.flomd.client.ServerUnavailableException;
+import io.flomd.client.failover.Call;
+import io.flomd.client.failover.Failover;
+import io.flomd.client.failover.Patience;
+import io.flomd.client.transport.Times;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.FlomMessage.LockAnswer;
+import io.flomd.wire.MalformedMessageException;
+import io.flomd.wire.MessageReader;
+import io.flomd.wire.MessageWriter;
+import io.flomd.wire.ReturnCode;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a real {@link LeaseSession} on a host that the test simulates, in place of the driver. Single-threaded. */
+public final class PlayedSession {
+    /** The clock and the network of the simulated host. */
+    public interface Host {
+        long nanos();
+
+        void after(long nanos, Runnable action);
+
+        List<String> addresses();
+
+        /** Connects to an address, and passes the socket to {@code done}, or null after a refusal or the timeout. */
+        void connect(String address, long timeoutNanos, Socket peer, Consumer<@Nullable Socket> done);
+    }
+
+    /** One direction of a connection. */
+    public interface Socket {
+        void write(byte[] bytes);
+
+        void close();
+    }
+
+    /** The caller of one request. */
+    public interface Caller {
+        void onGranted(String secret, long token, Runnable release);
+
+        void onFailed(RuntimeException why);
+
+        /** Reports a loss, with the time for which the work may continue. */
+        void onLost(LockLoss loss, long nanosToStop);
+    }
+
+    private final ClientSettings settings;
+    private final Host host;
+    private final LeaseSession session;
+    private final Queue<Runnable> afterEvent = new ArrayDeque<>();
+    private long timerNanos = Times.NEVER;
+    private long lastNanos;
+
+    public PlayedSession(ClientSettings settings, Host host, Random random) {
+        this.settings = settings;
+        this.host = host;
+        this.session = new LeaseSession(settings, new Failover(settings), new LeaseSession.Environment() {
+            @Override
+            public String newSecret() {
+                return new UUID(random.nextLong(), random.nextLong()).toString();
+            }
+
+            @Override
+            public LeaseLink connect(Failover.Attempt attempt) {
+                Link link = new Link(attempt);
+                afterEvent.add(link::connectToNext);
+                return link;
+            }
+        });
+    }
+
+    public void acquire(LockRequest request, Caller caller) {
+        run(now -> session.submit(new Request(request, caller, now).state, null, now));
+    }
+
+    /** Tells the session that the host has slept. */
+    public void wake(long sleptNanos) {
+        run(now -> session.onWake(sleptNanos, now));
+    }
+
+    /** Whether the application, if it asked now, would be told that the locks of this lease are held. */
+    public boolean trusts(String secret) {
+        Duration left = session.left(host.nanos());
+        return secret.equals(session.secret()) && left != null && left.compareTo(Duration.ZERO) > 0;
+    }
+
+    public boolean isAtRest() {
+        return session.isAtRest();
+    }
+
+    private void run(LongConsumer event) {
+        lastNanos = Math.max(lastNanos + 1, host.nanos());
+        session.onTime(lastNanos);
+        event.accept(lastNanos);
+        session.onTime(lastNanos);
+        long due = session.dueNanos();
+        if (due < timerNanos) {
+            timerNanos = due;
+            host.after(Math.max(0, due - lastNanos), () -> {
+                if (timerNanos == due) {
+                    timerNanos = Times.NEVER;
+                    run(now -> {});
+                }
+            });
+        }
+        while (!afterEvent.isEmpty()) {
+            afterEvent.remove().run();
+        }
+    }
+
+    private final class Request {
+        final LeaseRequest state;
+        private final Caller caller;
+        private boolean isDecided;
+        private boolean isLost;
+
+        Request(LockRequest request, Caller caller, long now) {
+            Patience patience = new Patience(Patience.Limits.of(request, settings), request, settings, now, now);
+            Call call = new Call(now, true, null, null, null);
+            this.caller = caller;
+            this.state = new LeaseRequest(request, call, null, patience, settings, () -> afterEvent.add(this::publish));
+        }
+
+        private void publish() {
+            if (!isDecided && state.isDecided()) {
+                isDecided = true;
+                if (state.failure == null) {
+                    if (state.grant.token() == null) {
+                        throw new AssertionError("a grant has no fencing token");
+                    }
+                    caller.onGranted(String.valueOf(session.secret()), state.grant.token(), this::release);
+                } else {
+                    caller.onFailed(state.failure.get());
+                }
+            }
+            if (!isLost && state.loss != null) {
+                isLost = true;
+                caller.onLost(state.loss, state.stopByNanos == null ? 0 : Math.max(0, state.stopByNanos - lastNanos));
+            }
+        }
+
+        private void release() {
+            run(now -> {
+                state.release(false);
+                session.onChanged(state, now);
+            });
+        }
+    }
+
+    private final class Link extends LeaseLink implements Socket {
+        private final Failover.Attempt attempt;
+        private final Queue<String> untried = new ArrayDeque<>();
+        private final MessageReader reader = new MessageReader(1_023);
+        private @Nullable Socket socket;
+        private boolean isClosed;
+
+        Link(Failover.Attempt attempt) {
+            this.attempt = attempt;
+            host.addresses().stream()
+                    .filter(address -> !attempt.skipped().contains(address))
+                    .sorted(Comparator.comparing(attempt.lastResort()::contains))
+                    .forEach(untried::add);
+        }
+
+        void connectToNext() {
+            String address = untried.poll();
+            if (address == null || isClosed) {
+                run(now -> session.onFailure(this, new ServerUnavailableException("no server", null), now));
+                return;
+            }
+            host.connect(address, attempt.connectNanos(settings, untried.size() + 1), this, opened -> {
+                socket = opened;
+                if (opened == null) {
+                    connectToNext();
+                } else if (isClosed) {
+                    opened.close();
+                } else {
+                    run(now ->
+                            session.onConnected(this, address, host.addresses().size(), now));
+                }
+            });
+        }
+
+        @Override
+        void send(LeaseLink.Message message) {
+            send(message.onWire(settings, null, null));
+        }
+
+        @Override
+        void send(FlomMessage message) {
+            socket.write(MessageWriter.encode(message));
+        }
+
+        @Override
+        void close(boolean isFinished) {
+            isClosed = true;
+            if (socket != null) {
+                socket.close();
+            }
+        }
+
+        @Override
+        public void close() {
+            FlomException why = Internals.unavailable(ReturnCode.RECV_ERROR, "closed", null);
+            run(now -> session.onFailure(this, why, now));
+        }
+
+        @Override
+        public void write(byte[] bytes) {
+            reader.feed(bytes, 0, bytes.length);
+            try {
+                for (FlomMessage message = reader.next(); message != null; message = reader.next()) {
+                    LockAnswer answer = (LockAnswer) message;
+                    run(now -> session.onAnswer(this, answer, now));
+                }
+            } catch (MalformedMessageException e) {
+                throw new AssertionError("the server sent an invalid message", e);
+            }
+        }
+    }
+}
