@@ -13,9 +13,10 @@
  * <p>For maintainers: {@code RequestRouter} sends each request down one of two paths.
  *
  * <ul>
- *   <li>Without a lease, a lock belongs to a connection. {@code LockAcquirer} takes one from the
- *       {@code ConnectionPool}, and {@code ServerCalls} repeats its attempts.
- *   <li>With a lease, a lock belongs to the {@code LeaseSession}, a state machine that {@code LeaseDriver} runs.
+ *   <li>Without a lease, a lock belongs to a connection (package {@code connection}). {@code LockAcquirer} takes one
+ *       from the {@code ConnectionPool}, and {@code ServerCalls} repeats its attempts.
+ *   <li>With a lease, a lock belongs to the {@code LeaseSession}, a state machine that {@code LeaseDriver} runs
+ *       (package {@code lease}).
  * </ul>
  *
  * <p>On both paths, {@code Failover} decides about retries. Both use {@code Connector} to open a {@code Connection},

@@ -1,7 +1,6 @@
 package io.flomd.simulation;
 
-import io.flomd.client.lease.PlayedSession;
-import io.flomd.client.lease.PlayedSession.Socket;
+import io.flomd.client.failover.PlayedHost;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,10 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The host of a simulated Java client: its clock, and a network that can hold back, delay and lose its traffic. */
-final class ClientHost implements PlayedSession.Host {
+final class ClientHost implements PlayedHost {
+    /** The shortest keepalive detection time that leaves clients their whole session timeout. */
+    private static final long DETECTION_MICROS = 30_000_000;
+
     final NodeTime time;
     /** How much later than usual each answer arrives. */
     long answerDelayMicros;
+    /** Whether a fault has occurred after which the guarantees allow a holder without a lease to lose its lock. */
+    boolean mayLoseConnections;
 
     private final Scheduler scheduler;
     private final Random random;
@@ -91,12 +95,61 @@ final class ClientHost implements PlayedSession.Host {
         isCutOff = false;
         for (Wire wire : List.copyOf(wires)) {
             if ((wire.out.isShut || wire.in.isShut) && random.nextInt(4) == 0) {
-                wire.link.cut();
+                wire.reset();
             }
             wire.out.open();
             wire.in.open();
         }
         wires.removeIf(wire -> wire.isClosed);
+    }
+
+    boolean isStranded() {
+        return wires.stream().anyMatch(Wire::isStranded);
+    }
+
+    /** Holds all traffic back, and loses none of it. */
+    void pause(long micros) {
+        for (Wire wire : wires) {
+            if (!wire.isStranded()) {
+                wire.out.isShut = true;
+                wire.in.isShut = true;
+                scheduler.after(micros, () -> {
+                    if (!isCutOff) {
+                        wire.out.open();
+                        wire.in.open();
+                    }
+                });
+            }
+        }
+    }
+
+    /** Resets one connection at both ends. */
+    void resetOne() {
+        List<Wire> open = wires.stream().filter(wire -> !wire.isClosed).toList();
+        if (!open.isEmpty()) {
+            open.get(random.nextInt(open.size())).reset();
+        }
+    }
+
+    /** Closes all connections at both ends in an orderly way, as the kernel of a proxy that dies does. */
+    void killProxy() {
+        for (Wire wire : wires) {
+            world.onReset(wire);
+            wire.isCut = true;
+            wire.link.toServer().finish();
+            wire.onFinished();
+        }
+    }
+
+    /** Lets the servers drop the connections on which their keepalive probes have got no answer. */
+    void checkKeepalive() {
+        for (Wire wire : wires) {
+            if ((wire.isStranded() || time.isAsleep())
+                    && mayLoseConnections
+                    && scheduler.nowMicros() - wire.heardMicros > DETECTION_MICROS) {
+                wire.link.cut();
+            }
+        }
     }
 
     private static final class Gate {
@@ -124,6 +177,8 @@ final class ClientHost implements PlayedSession.Host {
         final SimulatedLink link;
         private final Socket client;
         boolean isClosed;
+        boolean isCut;
+        long heardMicros = scheduler.nowMicros();
 
         Wire(ClusterNode node, Socket client) {
             this.client = client;
@@ -137,20 +192,42 @@ final class ClientHost implements PlayedSession.Host {
             wires.add(this);
         }
 
+        boolean isStranded() {
+            return out.isShut || in.isShut;
+        }
+
+        void reset() {
+            mayLoseConnections = true;
+            world.onReset(this);
+            link.cut();
+        }
+
         @Override
         public void write(byte[] bytes) {
-            out.pass(() -> link.toServer().send(bytes));
+            if (isClosed) {
+                return;
+            }
+            out.pass(() -> {
+                heardMicros = scheduler.nowMicros();
+                if (!isCut) {
+                    link.toServer().send(bytes);
+                }
+            });
         }
 
         @Override
         public void close() {
-            isClosed = true;
-            out.pass(link.toServer()::finish);
+            if (!isClosed) {
+                isClosed = true;
+                out.pass(link.toServer()::finish);
+            }
         }
 
         @Override
         public void onBytes(byte[] bytes) {
-            in.pass(() -> time.arrive(answerDelayMicros, () -> client.write(bytes)));
+            if (!isCut) {
+                in.pass(() -> time.arrive(answerDelayMicros, () -> client.write(bytes)));
+            }
         }
 
         @Override

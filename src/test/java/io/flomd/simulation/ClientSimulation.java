@@ -1,6 +1,10 @@
 package io.flomd.simulation;
 
 import io.flomd.client.LockRequest;
+import io.flomd.client.failover.PlayedHost;
+import io.flomd.cluster.ClusterSettings;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceType;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
@@ -19,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the state machines of the Java client against real servers in virtual time: one persistent server, three nodes,
- * or three nodes behind a load balancer. Messages are lost, late and repeated, processes pause, and servers restart.
+ * or three nodes behind a load balancer. Messages are lost, late and repeated, proxies die, connections are reset,
+ * processes pause, and servers restart.
  */
 final class ClientSimulation implements LogWitness {
     private static final long SECOND = 1_000_000;
@@ -38,7 +43,7 @@ final class ClientSimulation implements LogWitness {
     private final boolean isBalanced;
     private final List<SimulatedApplication> applications = new ArrayList<>();
 
-    private final List<ResumingClient> connections = new ArrayList<>();
+    private final List<PlainProcess> processes = new ArrayList<>();
     /** Whether servers are only stopped in an orderly way and return in time, so that no job may notice. */
     boolean isOrdinaryDay;
 
@@ -46,6 +51,34 @@ final class ClientSimulation implements LogWitness {
     private int faults;
     private boolean isOver;
     private @Nullable String violation;
+
+    /** Which holders without a lease may lose their locks after a fault. */
+    private enum Harm {
+        NONE,
+        ONE_HOST,
+        ALL_HOSTS
+    }
+
+    private enum Fault {
+        NETWORK_PAUSE(Harm.NONE),
+        FROZEN_CLIENT(Harm.NONE),
+        CUT_OFF(Harm.ONE_HOST),
+        STRANDED(Harm.ONE_HOST),
+        LATE_ANSWERS(Harm.ONE_HOST),
+        RESET(Harm.ONE_HOST),
+        DEAD_PROXY(Harm.ONE_HOST),
+        SLEEPING_HOST(Harm.ONE_HOST),
+        FROZEN_NODE(Harm.ALL_HOSTS),
+        KILLED_NODE(Harm.ALL_HOSTS),
+        STOPPED_NODE(Harm.ALL_HOSTS),
+        STOPPED_CLUSTER(Harm.ALL_HOSTS);
+
+        final Harm harm;
+
+        Fault(Harm harm) {
+            this.harm = harm;
+        }
+    }
 
     ClientSimulation(Random random) {
         this.random = random;
@@ -62,6 +95,7 @@ final class ClientSimulation implements LogWitness {
             disks[node] = new RaftDisk();
             nodes[node] = new ClusterNode("n" + (node + 1), times[node], random, LIMITS, unused);
             nodes[node].checkInterval = Duration.ZERO;
+            nodes[node].lossGrace = ClusterSettings.LOSS_GRACE;
             nodes[node].observer = this::onEffects;
         }
     }
@@ -74,12 +108,11 @@ final class ClientSimulation implements LogWitness {
             SimulatedApplication application = new SimulatedApplication(scheduler, random, this);
             application.host.answerDelayMicros = isOnlySlow ? random.nextLong(9 * SECOND) : 0;
             applications.add(application);
-            ResumingClient plain = new ResumingClient("/plain" + i, application.host, random, this);
-            connections.add(plain);
-            application.host.time.arrive(random.nextLong(BUSY_MICROS / 2), plain::connect);
+            random.longs(2, 0, BUSY_MICROS)
+                    .forEach(at -> application.host.time.arrive(at, () -> startProcess(application.host)));
             random.longs(3, 0, BUSY_MICROS).forEach(at -> application.host.time.arrive(at, application::startJob));
         }
-        random.longs(isOnlySlow ? 0 : 1 + random.nextInt(6), 0, BUSY_MICROS)
+        random.longs(isOnlySlow ? 0 : 1 + random.nextInt(8), 0, BUSY_MICROS)
                 .forEach(at -> scheduler.after(at, this::strike));
         observe();
         while (!isOver && violation == null) {
@@ -121,6 +154,20 @@ final class ClientSimulation implements LogWitness {
                 .anyMatch(job -> job.isWorking() && job.request.resource().equals(request.resource()));
     }
 
+    boolean isWorkingOn(String name) {
+        return processes.stream().anyMatch(process -> process.isWorkingOn(name));
+    }
+
+    void onReset(PlayedHost.Socket socket) {
+        processes.forEach(process -> process.onReset(socket));
+    }
+
+    private void startProcess(ClientHost host) {
+        PlainProcess process = new PlainProcess("/own" + processes.size(), host, scheduler, random, this);
+        processes.add(process);
+        process.session.connect();
+    }
+
     private void start(int node) {
         logs[node] = new RaftNode(node, logs, nodes[node].time, links, random, this, disks[node], true);
         nodes[node].start(logs[node]);
@@ -129,20 +176,26 @@ final class ClientSimulation implements LogWitness {
     private void strike() {
         SimulatedApplication victim = applications.get(random.nextInt(applications.size()));
         int node = random.nextInt(nodes.length);
-        switch (isOrdinaryDay ? 8 + random.nextInt(2) : random.nextInt(12)) {
-            case 0 -> fault(victim.host::cutOff, victim.host::heal);
-            case 1, 2 -> fault(victim.host::strand, victim.host::heal);
-            case 3 -> pause(victim);
-            case 4 -> fault(nodes[node].time::freeze, nodes[node].time::thaw);
-            case 5 -> fault(nodes[node]::cutOne, () -> {});
-            case 8, 10 -> stop(List.of(node));
-            case 9 -> stop(IntStream.range(0, nodes.length).boxed().toList());
-            case 11 ->
-                fault(
-                        () -> victim.host.cutOffAfterLateAnswers(random.nextLong(20 * SECOND)),
-                        victim.host::heal,
-                        50 * SECOND);
-            default -> {
+        ClientHost host = victim.host;
+        Fault fault = isOrdinaryDay
+                ? (random.nextBoolean() ? Fault.STOPPED_NODE : Fault.STOPPED_CLUSTER)
+                : Fault.values()[random.nextInt(Fault.values().length)];
+        host.mayLoseConnections |= fault.harm == Harm.ONE_HOST;
+        applications.forEach(one -> one.host.mayLoseConnections |= fault.harm == Harm.ALL_HOSTS);
+        switch (fault) {
+            case CUT_OFF -> fault(host::cutOff, host::heal);
+            case STRANDED -> fault(host::strand, host::heal);
+            case LATE_ANSWERS ->
+                fault(() -> host.cutOffAfterLateAnswers(random.nextLong(20 * SECOND)), host::heal, 50 * SECOND);
+            case NETWORK_PAUSE -> fault(() -> host.pause(3 * SECOND), () -> {}, 3 * SECOND);
+            case RESET -> fault(host::resetOne, () -> {}, 0);
+            case DEAD_PROXY -> fault(host::killProxy, () -> {}, 0);
+            case FROZEN_CLIENT, SLEEPING_HOST -> pause(victim, fault == Fault.SLEEPING_HOST);
+            case FROZEN_NODE -> fault(nodes[node].time::freeze, nodes[node].time::thaw);
+            case STOPPED_NODE -> stop(List.of(node));
+            case STOPPED_CLUSTER ->
+                stop(IntStream.range(0, nodes.length).boxed().toList());
+            case KILLED_NODE -> {
                 if (nodes[node].isRunning() && !stopping.contains(node)) {
                     fault(() -> kill(node), () -> start(node));
                 }
@@ -167,7 +220,7 @@ final class ClientSimulation implements LogWitness {
     @SuppressWarnings("FutureReturnValueIgnored") // the node exits when the future completes
     private void stop(int node) {
         ClusterNode server = nodes[node];
-        applications.forEach(application -> application.observe(false));
+        observeClients(false);
         if (!isOrdinaryDay && random.nextInt(3) == 0) {
             server.time.after(random.nextInt(40_000), () -> leave(node, server::kill));
         }
@@ -195,17 +248,19 @@ final class ClientSimulation implements LogWitness {
         });
     }
 
-    private void pause(SimulatedApplication victim) {
+    private void pause(SimulatedApplication victim, boolean sleeps) {
         NodeTime time = victim.host.time;
         if (time.isFrozen()) {
             return;
-        } else if (random.nextBoolean()) {
+        } else if (!sleeps) {
             fault(time::freeze, time::thaw);
         } else {
             long asleepMicros = time.wallMicros();
             fault(time::sleep, () -> {
                 time.wake();
-                victim.session.wake((time.wallMicros() - asleepMicros) * 1_000);
+                long sleptNanos = (time.wallMicros() - asleepMicros) * 1_000;
+                victim.session.wake(sleptNanos);
+                processes.stream().filter(one -> one.host == victim.host).forEach(one -> one.session.wake(sleptNanos));
                 time.thaw();
             });
         }
@@ -223,12 +278,17 @@ final class ClientSimulation implements LogWitness {
     private void fault(Runnable begin, Runnable end, long micros) {
         faults++;
         begin.run();
-        applications.forEach(application -> application.observe(false));
+        observeClients(false);
         scheduler.after(micros, () -> {
             faults--;
-            applications.forEach(application -> application.observe(false));
+            observeClients(false);
             end.run();
         });
+    }
+
+    private void observeClients(boolean isServed) {
+        applications.forEach(application -> application.observe(isServed));
+        processes.forEach(process -> process.observe(isServed));
     }
 
     private void observe() {
@@ -236,28 +296,30 @@ final class ClientSimulation implements LogWitness {
         long ready = Stream.of(nodes)
                 .filter(node -> node.isReady() && !node.time.isFrozen())
                 .count();
-        applications.forEach(application -> application.observe(ready > nodes.length / 2));
+        observeClients(ready > nodes.length / 2);
+        applications.forEach(application -> application.host.checkKeepalive());
         isOver = scheduler.nowMicros() > BUSY_MICROS && faults == 0 && isEverythingReleased();
         if (scheduler.nowMicros() > END_MICROS) {
             fail("a request or a lease has not ended: "
-                    + applications.stream().map(one -> one.jobs).toList());
+                    + applications.stream().map(one -> one.jobs).toList() + processes);
         }
         scheduler.after(SECOND / 4, this::observe);
     }
 
     private boolean isEverythingReleased() {
-        return connections.stream().allMatch(one -> one.isOver)
+        return processes.stream().allMatch(PlainProcess::isOver)
                 && applications.stream().allMatch(one -> one.jobs.isEmpty() && one.session.isAtRest())
                 && Stream.of(nodes)
                         .allMatch(node -> node.isReady()
                                 && node.engine().counts().leases() == 0
+                                && node.engine().counts().holders(ResourceType.HIERARCHICAL, LockMode.EX) == 0
                                 && node.engine().query(LockTable::absence).sessions() == 0);
     }
 
     private void onEffects(LockCommand command, List<LockEffect> effects) {
         for (LockEffect effect : effects) {
             if (effect instanceof LockEffect.Released released) {
-                connections.forEach(
+                processes.forEach(
                         client -> client.onReleased(released.resource().text()));
             } else if (effect instanceof LockEffect.SessionEnded ended
                     && ended.session().isLease()) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ClientSimulationTest {
     private static final int RUNS = 300;
     private static final String SOURCES = "src/main/java/io/flomd/";
+    private static final String SESSION = "client/connection/ConnectionSession";
 
     enum Fault {
         LEASE_COUNTED_FROM_THE_ANSWER(
@@ -40,9 +41,13 @@ class ClientSimulationTest {
                 "that has ended"),
         PROMISE_TO_LEASE_NOT_HONOURED(228, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
         RESUMPTION_TAKEN_AS_CONFIRMATION(
-                14, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "relies on a promise"),
+                14, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "was released while"),
         LAST_NODE_PROMISES_NOTHING(
                 250, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
+        CONNECTION_COUNTED_FROM_THE_ANSWER(0, SESSION, "onAnswer", "sentNanos", "nowNanos", "was released while"),
+        SOCKET_CLOSED_WHILE_HOLDERS_STOP(0, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
+        PROMISE_TRUSTED_AFTER_RESUMPTION(0, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
+        RELEASES_NOT_REPEATED(0, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
         REQUESTS_NOT_SENT_AGAIN(
                 83, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 

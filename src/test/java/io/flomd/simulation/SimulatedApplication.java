@@ -47,6 +47,9 @@ final class SimulatedApplication {
         LOST,
         BUSY,
         NO_SERVER,
+        FINISHED_WITHOUT_LEASE,
+        LOST_WITHOUT_LEASE,
+        RESET,
         RESUMED
     }
 

@@ -22,7 +22,7 @@ public final class Heartbeat implements Runnable {
      * The longest time between two checks. It must be small compared with the shortest session timeout, which is two
      * seconds.
      */
-    private static final long MAX_CHECK_NANOS = 100_000_000;
+    static final long MAX_CHECK_NANOS = 100_000_000;
 
     /** Minimum number of checks per heartbeat interval. */
     private static final int CHECKS = 10;

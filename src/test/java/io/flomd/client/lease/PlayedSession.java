@@ -9,6 +9,9 @@ import io.flomd.client.ServerUnavailableException;
 import io.flomd.client.failover.Call;
 import io.flomd.client.failover.Failover;
 import io.flomd.client.failover.Patience;
+import io.flomd.client.failover.PlayedConnector;
+import io.flomd.client.failover.PlayedHost;
+import io.flomd.client.failover.PlayedHost.Socket;
 import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
@@ -18,36 +21,14 @@ import io.flomd.wire.MessageWriter;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a real {@link LeaseSession} on a host that the test simulates, in place of the driver. Single-threaded. */
 public final class PlayedSession {
-    /** The clock and the network of the simulated host. */
-    public interface Host {
-        long nanos();
-
-        void after(long nanos, Runnable action);
-
-        List<String> addresses();
-
-        /** Connects to an address, and passes the socket to {@code done}, or null after a refusal or the timeout. */
-        void connect(String address, long timeoutNanos, Socket peer, Consumer<@Nullable Socket> done);
-    }
-
-    /** One direction of a connection. */
-    public interface Socket {
-        void write(byte[] bytes);
-
-        void close();
-    }
-
     /** The caller of one request. */
     public interface Caller {
         void onGranted(String secret, long token, Runnable release);
@@ -59,16 +40,18 @@ public final class PlayedSession {
     }
 
     private final ClientSettings settings;
-    private final Host host;
+    private final PlayedHost host;
+    private final PlayedConnector connector;
     private final LeaseSession session;
     private final Queue<Runnable> afterEvent = new ArrayDeque<>();
     private long timerNanos = Times.NEVER;
     private long lastNanos;
 
-    public PlayedSession(ClientSettings settings, Host host, Random random) {
+    public PlayedSession(ClientSettings settings, PlayedHost host, Random random) {
         this.settings = settings;
         this.host = host;
-        this.session = new LeaseSession(settings, new Failover(settings), new LeaseSession.Environment() {
+        this.connector = new PlayedConnector(settings, host);
+        this.session = new LeaseSession(settings, connector.failover, new LeaseSession.Environment() {
             @Override
             public String newSecret() {
                 return new UUID(random.nextLong(), random.nextLong()).toString();
@@ -76,8 +59,8 @@ public final class PlayedSession {
 
             @Override
             public LeaseLink connect(Failover.Attempt attempt) {
-                Link link = new Link(attempt);
-                afterEvent.add(link::connectToNext);
+                Link link = new Link();
+                afterEvent.add(() -> connector.connect(attempt, link, link::onConnected));
                 return link;
             }
         });
@@ -162,37 +145,19 @@ public final class PlayedSession {
     }
 
     private final class Link extends LeaseLink implements Socket {
-        private final Failover.Attempt attempt;
-        private final Queue<String> untried = new ArrayDeque<>();
         private final MessageReader reader = new MessageReader(1_023);
         private @Nullable Socket socket;
         private boolean isClosed;
 
-        Link(Failover.Attempt attempt) {
-            this.attempt = attempt;
-            host.addresses().stream()
-                    .filter(address -> !attempt.skipped().contains(address))
-                    .sorted(Comparator.comparing(attempt.lastResort()::contains))
-                    .forEach(untried::add);
-        }
-
-        void connectToNext() {
-            String address = untried.poll();
-            if (address == null || isClosed) {
+        void onConnected(String address, @Nullable Socket opened) {
+            socket = opened;
+            if (opened == null) {
                 run(now -> session.onFailure(this, new ServerUnavailableException("no server", null), now));
-                return;
+            } else if (isClosed) {
+                opened.close();
+            } else {
+                run(now -> session.onConnected(this, address, host.addresses().size(), now));
             }
-            host.connect(address, attempt.connectNanos(settings, untried.size() + 1), this, opened -> {
-                socket = opened;
-                if (opened == null) {
-                    connectToNext();
-                } else if (isClosed) {
-                    opened.close();
-                } else {
-                    run(now ->
-                            session.onConnected(this, address, host.addresses().size(), now));
-                }
-            });
         }
 
         @Override
