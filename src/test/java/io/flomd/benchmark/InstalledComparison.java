@@ -61,7 +61,7 @@ public final class InstalledComparison {
                     release,
                     "--flom.cluster.data-directory="
                             + (isOnDisk ? release.home().resolve("data") : ""));
-            DoubleUnaryOperator library = LibraryLoad.of(release, target.port());
+            DoubleUnaryOperator library = LibraryLoad.of(release.jar(), target.port(), true);
             double unusedRate = library.applyAsDouble(WARM_UP_SECONDS);
             for (int clients : CLIENTS) {
                 programs.measure(target, shape(clients), WARM_UP_SECONDS);

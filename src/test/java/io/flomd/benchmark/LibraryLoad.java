@@ -6,30 +6,32 @@ import io.flomd.client.ServerAddress;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import java.util.function.DoubleUnaryOperator;
 
-/** One thread that uses the Java library with a lease, as Spring does. It maps seconds to locks per second. */
+/** One thread that uses the Java library. It maps seconds to locks per second. */
 public final class LibraryLoad implements DoubleUnaryOperator {
     private final ClientSettings settings;
 
-    public LibraryLoad(int port) {
+    public LibraryLoad(int port, boolean isLeased) {
         settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
-                .lease(Duration.ofSeconds(30))
+                .lease(isLeased ? Duration.ofSeconds(30) : null)
                 .build();
     }
 
     /** Loads this class together with the library of another build. */
-    static DoubleUnaryOperator of(InstalledRelease release, int port) throws IOException, ReflectiveOperationException {
+    static DoubleUnaryOperator of(Path jar, int port, boolean isLeased)
+            throws IOException, ReflectiveOperationException {
         URL[] path = {
-            release.jar().resolveSibling("flom.jar").toUri().toURL(),
+            jar.resolveSibling("flom.jar").toUri().toURL(),
             LibraryLoad.class.getProtectionDomain().getCodeSource().getLocation()
         };
         return (DoubleUnaryOperator) new URLClassLoader(path, ClassLoader.getPlatformClassLoader())
                 .loadClass(LibraryLoad.class.getName())
-                .getConstructor(int.class)
-                .newInstance(port);
+                .getConstructor(int.class, boolean.class)
+                .newInstance(port, isLeased);
     }
 
     @Override
