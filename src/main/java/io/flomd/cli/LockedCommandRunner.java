@@ -70,6 +70,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     private @Nullable ProcessTree tree;
     private @Nullable Terminator terminator;
     private @Nullable Thread message;
+    private volatile boolean hasLease;
     private boolean hasExited;
     private boolean isStoppedByLoss;
     private volatile boolean lossReported;
@@ -104,6 +105,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     int run(FlomClient client, List<String> words, int wordsBefore) throws InterruptedException {
+        hasLease = client.settings().lease() != null;
         if (settings.defersKeep && !keepIfStartable(words.get(0))) {
             return settings.status(ExitCase.LOST);
         }
@@ -290,7 +292,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         if (tree != null && timeToStop != null && settings.terminatesOnLoss()) {
             tree.killWithin(timeToStop);
         }
-        terminate(lossMessage(loss.detail()) + "; "
+        // Only a loss of contact with flomd has a time to stop. A lease would not prevent any other loss.
+        String advice = timeToStop != null && !hasLease ? " (with --lease, a lock can outlive its connection)" : "";
+        terminate(lossMessage(loss.detail()) + advice + "; "
                 + (settings.terminatesOnLoss() ? "terminating the command" : "the command continues without it"));
     }
 
