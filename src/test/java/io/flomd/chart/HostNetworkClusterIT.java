@@ -115,7 +115,7 @@ class HostNetworkClusterIT {
         Files.setPosixFilePermissions(bin.resolve("kubectl"), PosixFilePermissions.fromString("rwxr-xr-x"));
         String page = Chart.read(Path.of("src/docs/runbooks/FlomdHoldTooLong.md"));
         long alert = System.nanoTime();
-        String diagnosis = find(page, "(?s)```sh\n(.*?)```");
+        String diagnosis = find(page, "(?s)```sh\n(kubectl .*?)```");
         // The list of resources is cached for up to a few seconds, and this lock is only milliseconds old.
         String listing = await("the lock in the list")
                 .atMost(LIMIT)
