@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Internal:</b> public only for those subpackages. It can change in any release.
  */
 public final class Internals {
+    public static final LockLoss CLOSED = LockLoss.CLOSED;
+
     private Internals() {}
 
     public static Duration answerLimit(ClientSettings settings, LockRequest request) {

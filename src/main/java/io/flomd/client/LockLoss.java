@@ -11,6 +11,8 @@ public record LockLoss(Kind kind, String detail) {
     public static final LockLoss UNCONFIRMED =
             new LockLoss(Kind.CONNECTION_BROKEN, "no server has confirmed it since this host was suspended");
 
+    static final LockLoss CLOSED = new LockLoss(Kind.CLOSED_BY_CLIENT, "this client was closed while it held the lock");
+
     /** The category of the cause of a loss. */
     public enum Kind {
         /**

@@ -56,8 +56,7 @@ class LockedCommandRunnerTest {
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err())
                 .startsWith("flom: the lock on resource 'foo' is lost: server 127.0.0.1:")
-                .endsWith(
-                        " closed the connection (with --lease, a lock can outlive its connection); terminating the command\n");
+                .endsWith(" closed the connection; terminating the command\n");
         assertThat(isAlive(child)).isFalse();
         assertThat(isAlive(grandchild)).isFalse();
         assertThat(elapsed).isBetween(Duration.ofMillis(400 + 500), Duration.ofSeconds(20));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.flomd.client.HoldRecord.Use;
-import io.flomd.client.connection.Losses;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import java.util.ArrayList;
@@ -74,7 +73,7 @@ class HoldRecordTest {
             } else if (choice < 19) {
                 checkToken(any(model).lock());
             } else {
-                any(model).lock().loss = Losses.CLOSED;
+                any(model).lock().loss = LockLoss.CLOSED;
             }
             assertThat(holds.isEmpty()).isEqualTo(model.isEmpty());
         }

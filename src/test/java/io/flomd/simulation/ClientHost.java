@@ -19,6 +19,8 @@ final class ClientHost implements PlayedHost {
     long answerDelayMicros;
     /** Whether a fault has occurred after which the guarantees allow a holder without a lease to lose its lock. */
     boolean mayLoseConnections;
+    /** Whether a connection is reset just before an answer would arrive on it. */
+    boolean losesAnswers;
 
     private final Scheduler scheduler;
     private final Random random;
@@ -60,7 +62,7 @@ final class ClientHost implements PlayedHost {
     }
 
     boolean isHealthy() {
-        return !isCutOff && !time.isFrozen();
+        return !isCutOff && !losesAnswers && !time.isFrozen();
     }
 
     /** Allows no new connections, and holds back the traffic of the open ones. */
@@ -225,7 +227,9 @@ final class ClientHost implements PlayedHost {
 
         @Override
         public void onBytes(byte[] bytes) {
-            if (!isCut) {
+            if (losesAnswers) {
+                reset();
+            } else if (!isCut) {
                 in.pass(() -> time.arrive(answerDelayMicros, () -> client.write(bytes)));
             }
         }

@@ -243,9 +243,21 @@ final class ClientSimulation implements LogWitness {
             nodes[node].time.setWall(nodes.length == 1 ? random.nextLong(-3_600 * SECOND, 3_600 * SECOND) : 0);
             stopping.remove(node);
             start(node);
+            if (!isOrdinaryDay) {
+                disturbReturn(applications.get(random.nextInt(applications.size())).host);
+            }
             // Clients get time to return before the next stop of an ordinary day.
             scheduler.after(10 * SECOND, () -> faults--);
         });
+    }
+
+    /** A promise ends in several steps, between any two of which the network may fail. */
+    private void disturbReturn(ClientHost host) {
+        switch (random.nextInt(3)) {
+            case 0 -> fault(() -> host.losesAnswers = true, () -> host.losesAnswers = false, 5 * SECOND);
+            case 1 -> scheduler.after(random.nextLong(8 * SECOND), () -> fault(host::cutOff, host::heal));
+            default -> {}
+        }
     }
 
     private void pause(SimulatedApplication victim, boolean sleeps) {

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 public final class Losses {
     private static final String HOLD_TIME = "its hold time of ";
 
-    public static final LockLoss CLOSED =
-            new LockLoss(LockLoss.Kind.CLOSED_BY_CLIENT, "this client was closed while it held the lock");
-
     private Losses() {}
 
     public static LockLoss endOfHoldTime(LockRequest request) {

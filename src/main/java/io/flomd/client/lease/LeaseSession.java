@@ -2,8 +2,8 @@ package io.flomd.client.lease;
 
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomException;
+import io.flomd.client.Internals;
 import io.flomd.client.LockLoss;
-import io.flomd.client.connection.Losses;
 import io.flomd.client.failover.Failover;
 import io.flomd.client.failover.Failover.Round;
 import io.flomd.client.failover.Patience;
@@ -298,7 +298,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         if (!links.contains(link)) {
             return;
         } else if (state == State.ENDING) {
-            end(Losses.CLOSED, null, nowNanos);
+            end(Internals.CLOSED, null, nowNanos);
         } else {
             links.onFailure(link, why, nowNanos);
             proceed(nowNanos);
@@ -328,7 +328,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         if (asked.purpose() == Purpose.REVOKE) {
             abandoned.remove(asked.secret());
         } else if (asked.purpose() == Purpose.FINISH) {
-            end(Losses.CLOSED, link, nowNanos);
+            end(Internals.CLOSED, link, nowNanos);
         } else if (reply.isTemporary() && asked.purpose() == Purpose.RENEW && !isOnTemporaryServer) {
             onFailure(link, Refusals.temporary(link.server), nowNanos);
         } else {
@@ -366,7 +366,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
     /** Asks for whatever confirmation the state still needs. */
     private void proceed(long nowNanos) {
         if (state == State.CLOSING && !hasFinalMessage()) {
-            end(Losses.CLOSED, null, nowNanos);
+            end(Internals.CLOSED, null, nowNanos);
         } else if (state == State.OPEN ? links.current() == null || !isConfirmed : state != State.IDLE) {
             links.seekConfirmation(nowNanos);
         }
@@ -419,7 +419,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         openers.removeIf(call -> call.onRound(round, nowNanos) < 0 && isOver);
         requests.onRound(round, nowNanos);
         if (state == State.ENDING || (state == State.OPENING && checkUnused())) {
-            end(Losses.CLOSED, null, nowNanos);
+            end(Internals.CLOSED, null, nowNanos);
         }
     }
 
