@@ -124,6 +124,11 @@ final class CommandTrace extends ServerContact {
     }
 
     @Override
+    public void onUnconfirmedRelease(String message) {
+        output.err("flom: warning: " + EscapedText.of(message));
+    }
+
+    @Override
     public void onServerRestarting(String server, Duration time) {
         if (progress && !isServerRestarting) {
             output.startErr("flom: server " + server + " is restarting; locks stay held if it returns within "

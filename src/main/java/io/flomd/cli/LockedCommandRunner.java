@@ -20,6 +20,7 @@ import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.JobLocks;
 import io.flomd.client.LockLoss;
+import io.flomd.client.LockLostException;
 import io.flomd.resource.ResourceName;
 import io.flomd.text.EscapedText;
 import java.io.IOException;
@@ -73,6 +74,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     private volatile boolean hasLease;
     private boolean hasExited;
     private boolean isStoppedByLoss;
+    private boolean hasSurvivors;
     private volatile boolean lossReported;
     private volatile boolean isHoldExpired;
 
@@ -140,7 +142,7 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             throw e;
         }
         JobLocks.stayForServer(client);
-        signals.onTermination(new Leaving(client, job));
+        signals.onTermination(new Leaving(client));
         report(launcher == null || !launcher.isUnable(), status);
         boolean isRecorded = release(status);
         // Print after the release, so that a full stderr pipe cannot keep the lock held.
@@ -152,14 +154,11 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         return isRecorded ? status : settings.status(ExitCase.LOST);
     }
 
-    /** Stops waiting for a restarting server. */
-    private record Leaving(FlomClient client, @Nullable ScheduledRun job) implements Runnable {
+    /** Shortens the wait for a restarting server. */
+    private record Leaving(FlomClient client) implements Runnable {
         @Override
         public void run() {
             JobLocks.stopStaying(client);
-            if (job != null) {
-                job.stopWaiting();
-            }
         }
     }
 
@@ -385,13 +384,17 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     }
 
     private void printSurvivors() throws InterruptedException {
+        hasSurvivors = true;
         output.startErr("flom: some processes of the command cannot be killed").join(READER_LIMIT_MILLIS);
     }
 
     /** Releases the lock. Returns false if the release had to record the success of the command, and has failed. */
     private boolean release(int status) {
-        if (lock == null || lossReported) {
-            return lock == null || !recordsSuccess(status);
+        if (lock == null) {
+            return true;
+        } else if (lossReported) {
+            releaseLost(lock);
+            return !recordsSuccess(status);
         }
         trace.step("unlock");
         try {
@@ -410,6 +413,17 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
             output.err("flom_client_unlock: ret_cod=" + e.code().code() + " ("
                     + e.code().text() + ")");
             return !recordsSuccess(status);
+        }
+    }
+
+    /** Tells the client that the work has ended, because a server may still keep the lock. */
+    private void releaseLost(HeldLock lost) {
+        try {
+            if (!hasSurvivors) {
+                lost.releaseAfterFailure();
+            }
+        } catch (LockLostException reported) {
+            // The loss was printed when the command was stopped.
         }
     }
 

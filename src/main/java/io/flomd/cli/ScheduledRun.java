@@ -136,11 +136,6 @@ final class ScheduledRun {
         }
     }
 
-    /** Stops waiting for a server to store the outcome. Any thread may call this. */
-    void stopWaiting() {
-        call.stopWaiting();
-    }
-
     private void showProgress(@Nullable String message) {
         if (showsProgress && message != null) {
             output.err(line(message));

@@ -49,6 +49,8 @@ public record ClientSettings(
         int maxOutageWaiters) {
     private static final int MAX_OUTAGE_WAITERS = 3;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(3);
     /** This outlasts the default grace time of a restarting server. */
     private static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(6);
@@ -380,6 +382,11 @@ public record ClientSettings(
         return answerTimeout.compareTo(ANSWER_TIMEOUT) < 0;
     }
 
+    /** Whether the application has asked for a quick close, by shortening the close timeout. */
+    boolean hasShortCloseTimeout() {
+        return closeTimeout.compareTo(CLOSE_TIMEOUT) < 0;
+    }
+
     private static void positive(String name, Duration time) {
         if (time.isNegative() || time.isZero()) {
             throw new IllegalArgumentException(name + " " + time + " is not positive");
@@ -405,7 +412,7 @@ public record ClientSettings(
         private Keepalive keepalive = Keepalive.DEFAULT;
         private Duration connectTimeout = Duration.ofSeconds(10);
         private Duration answerTimeout = ANSWER_TIMEOUT;
-        private Duration closeTimeout = Duration.ofSeconds(1);
+        private Duration closeTimeout = CLOSE_TIMEOUT;
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
         private int maxOutageWaiters = MAX_OUTAGE_WAITERS;
         private boolean crashDetection;
@@ -482,7 +489,8 @@ public record ClientSettings(
 
         /**
          * Sets how long the client waits for the server to close its side when it closes a connection. The default is 1
-         * second.
+         * second. Unless the limit is shorter than that, {@link FlomClient#close} allows at least 5 seconds for a
+         * release that no server has confirmed.
          */
         public Builder closeTimeout(Duration limit) {
             closeTimeout = limit;

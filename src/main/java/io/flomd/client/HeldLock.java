@@ -361,7 +361,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Releases the lock. For a transactional sequence, this commits the value. Further calls do nothing.
+     * Releases the lock. For a transactional sequence, this commits the value. Further calls do nothing. Release a lost
+     * lock too, as soon as its work has stopped, because a server may still keep it.
      *
      * <p>A release that commits a value or follows {@link #keepFor} waits for a server to confirm that, and is retried
      * while the lease lives. Any other release may return before the server has processed it. The server has done so by
@@ -419,6 +420,7 @@ public final class HeldLock implements AutoCloseable {
             }
             return;
         }
+        handle.onWorkEnded();
         if (request.isCompound() || handle instanceof PartHandle) {
             // When one part of a compound lock is lost, the server keeps the other parts so that the holder can stop
             // its work first. Release them now.

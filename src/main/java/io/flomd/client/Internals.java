@@ -30,6 +30,10 @@ public final class Internals {
         return settings.hasShortAnswerTimeout();
     }
 
+    public static boolean hasShortCloseTimeout(ClientSettings settings) {
+        return settings.hasShortCloseTimeout();
+    }
+
     public static boolean commitsOnRelease(LockRequest request, boolean rollback) {
         return request.commitsOnRelease(rollback);
     }

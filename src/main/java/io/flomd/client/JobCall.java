@@ -7,6 +7,7 @@ import io.flomd.client.failover.Call;
 import io.flomd.client.failover.Refusals;
 import io.flomd.client.failover.WaitRule;
 import io.flomd.client.lease.LeaseDriver;
+import io.flomd.client.transport.Times;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobMessage.Step;
 import io.flomd.resource.JobPeriod;
@@ -68,7 +69,6 @@ public final class JobCall {
     private JobVerdict verdict = JobVerdict.DUE;
     private long retryInMillis;
     private @Nullable String holder;
-    private volatile boolean isLeaving;
 
     /**
      * Begins a call, which fixes its period.
@@ -126,10 +126,10 @@ public final class JobCall {
     <E extends Exception> boolean run(ScheduledWork<E> work) throws E, InterruptedException {
         try (HeldLock lock = acquire()) {
             if (lock == null) {
-                warnings.forEach(JobCall::log);
+                warnings.forEach(OutageLog::warn);
                 return false;
             } else if (isUndelayedRetry()) {
-                log(subject() + NOT_DELAYED);
+                OutageLog.warn(subject() + NOT_DELAYED);
             }
             try {
                 work.run(lock);
@@ -143,10 +143,6 @@ public final class JobCall {
             }
             return true;
         }
-    }
-
-    private static void log(String warning) {
-        System.getLogger(FlomClient.class.getName()).log(System.Logger.Level.WARNING, warning);
     }
 
     private boolean isUndelayedRetry() {
@@ -378,13 +374,13 @@ public final class JobCall {
         return answer != null && read(answer) == JobVerdict.RECORDED;
     }
 
-    /** Lets a current or later report fail as soon as it finds no server. Any thread may call this. */
+    /** Lets a current or later report fail if it finds no server within a few seconds. Any thread may call this. */
     public void stopWaiting() {
-        isLeaving = true;
+        client.stopStaying();
     }
 
     private void onReportOutage(FlomException why) {
-        if (isLeaving) {
+        if (Times.hasPassed(client.calls.failover.releaseWait.leaveByNanos(), System.nanoTime())) {
             throw why;
         }
         onOutage.accept(why);

@@ -49,7 +49,7 @@ public final class JobLocks {
         client.stayForPromise();
     }
 
-    /** Ends every wait for a restarting server. Call it only when all jobs have ended. */
+    /** Ends every wait for a restarting server within a few seconds. Call it only when all jobs have ended. */
     public static void stopStaying(FlomClient client) {
         client.stopStaying();
     }

@@ -4,6 +4,15 @@ package io.flomd.client;
 final class OutageLog implements ClientObserver {
     @Override
     public void onWaitingForServer(String message) {
+        warn(message);
+    }
+
+    @Override
+    public void onUnconfirmedRelease(String message) {
+        warn(message);
+    }
+
+    static void warn(String message) {
         System.getLogger(FlomClient.class.getName()).log(System.Logger.Level.WARNING, message);
     }
 

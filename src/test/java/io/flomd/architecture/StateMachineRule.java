@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 /** Keeps clocks, randomness, threads and sockets out of the client's state machines, so that they can be simulated. */
 final class StateMachineRule {
     private static final String MACHINES =
-            "Failover|AddressOrder|Candidates|OutageLimit|Patience|Trust|ConnectionSession|PendingAnswers|SessionClock"
-                    + "|LeaseSession|LeaseValidity|LeaseLinks?|SessionRequests|LeaseRequest|LeaseLockMachine";
+            "Failover|AddressOrder|Candidates|OutageLimit|Patience|ReleaseWait|Trust|ConnectionSession|PendingAnswers|SessionClock"
+                    + "|AbandonedLeases|LeaseSession|LeaseValidity|LeaseLinks?|SessionRequests|LeaseRequest|LeaseLockMachine";
 
     private static final Pattern IMPURE = Pattern.compile("java\\.(lang\\.(System|Thread)|net\\..*|nio\\.channels\\..*"
             + "|time\\.(Clock|Instant)|util\\.(Random|UUID|Timer|concurrent\\.(?!TimeUnit).*))");

@@ -295,13 +295,14 @@ class ClientLeaseTest {
     }
 
     @Test
-    void endsLostLeaseOnServerOnceServerIsReachableAgain() throws Exception {
+    void endsLostLeaseOnServerOnceItsLocksAreReleased() throws Exception {
         try (FlomClient client = client(SHORT_LEASE)) {
             HeldLock lock = client.acquire(REQUEST);
             firstPlace.freeze();
             secondPlace.freeze();
             await().atMost(LIMIT).until(() -> lock.timeToStop().equals(Optional.of(Duration.ZERO)));
             assertThat(first.applied).noneMatch(LeaseCommand.End.class::isInstance);
+            assertThatThrownBy(lock::release).isInstanceOf(LockLostException.class);
             firstPlace.thaw();
             secondPlace.thaw();
             client.acquire(REQUEST).release();

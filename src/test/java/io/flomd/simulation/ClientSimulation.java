@@ -32,6 +32,9 @@ final class ClientSimulation implements LogWitness {
     private static final long END_MICROS = 3_000 * SECOND;
     private static final LockLimits LIMITS = LockLimits.INITIAL.with(TableLimit.LEASES, 1_000);
 
+    /** The time for a release. An attempt that is under way can take 10 seconds, and the network needs up to 2. */
+    static final long DELIVERY_MICROS = 15 * SECOND;
+
     final List<SimulatedApplication.Outcome> outcomes = new ArrayList<>();
 
     private final Scheduler scheduler = new Scheduler();
@@ -44,7 +47,9 @@ final class ClientSimulation implements LogWitness {
     private final List<SimulatedApplication> applications = new ArrayList<>();
 
     private final List<PlainProcess> processes = new ArrayList<>();
-    /** Whether servers are only stopped in an orderly way and return in time, so that no job may notice. */
+    /** Whether servers are only stopped in an orderly way, so that every release must arrive when they return. */
+    boolean hasOnlyStops;
+    /** Whether they also return in time, so that no job may notice. */
     boolean isOrdinaryDay;
 
     private final Set<Integer> stopping = new HashSet<>();
@@ -103,7 +108,8 @@ final class ClientSimulation implements LogWitness {
     ClientSimulation run() {
         IntStream.range(0, nodes.length).forEach(this::start);
         boolean isOnlySlow = random.nextInt(10) == 0;
-        isOrdinaryDay = !isOnlySlow && random.nextInt(5) == 0;
+        hasOnlyStops = !isOnlySlow && random.nextInt(3) == 0;
+        isOrdinaryDay = hasOnlyStops && random.nextBoolean();
         for (int i = 0; i < 3; i++) {
             SimulatedApplication application = new SimulatedApplication(scheduler, random, this);
             application.host.answerDelayMicros = isOnlySlow ? random.nextLong(9 * SECOND) : 0;
@@ -177,7 +183,7 @@ final class ClientSimulation implements LogWitness {
         SimulatedApplication victim = applications.get(random.nextInt(applications.size()));
         int node = random.nextInt(nodes.length);
         ClientHost host = victim.host;
-        Fault fault = isOrdinaryDay
+        Fault fault = hasOnlyStops
                 ? (random.nextBoolean() ? Fault.STOPPED_NODE : Fault.STOPPED_CLUSTER)
                 : Fault.values()[random.nextInt(Fault.values().length)];
         host.mayLoseConnections |= fault.harm == Harm.ONE_HOST;
@@ -205,7 +211,7 @@ final class ClientSimulation implements LogWitness {
 
     /** Stops nodes within a few seconds. Unless the day is ordinary, they may be killed or return too late. */
     private void stop(List<Integer> chosen) {
-        if (isOrdinaryDay && (faults > 0 || !Stream.of(nodes).allMatch(ClusterNode::isReady))) {
+        if (hasOnlyStops && (faults > 0 || !Stream.of(nodes).allMatch(ClusterNode::isReady))) {
             return;
         }
         long spreadMicros = random.nextBoolean() ? 1 : 8 * SECOND;
@@ -221,7 +227,7 @@ final class ClientSimulation implements LogWitness {
     private void stop(int node) {
         ClusterNode server = nodes[node];
         observeClients(false);
-        if (!isOrdinaryDay && random.nextInt(3) == 0) {
+        if (!hasOnlyStops && random.nextInt(3) == 0) {
             server.time.after(random.nextInt(40_000), () -> leave(node, server::kill));
         }
         server.time.after(5 * SECOND, () -> leave(node, server::exit));
@@ -233,7 +239,7 @@ final class ClientSimulation implements LogWitness {
         exit.run();
         logs[node].close();
         long graceMicros = ClusterNode.RESTART_GRACE.toNanos() / 1_000;
-        if (!isOrdinaryDay && random.nextInt(3) == 0) {
+        if (!hasOnlyStops && random.nextInt(3) == 0) {
             // This client has heard the promise, but may be unable to return when the server does.
             ClientHost absent = applications.get(random.nextInt(applications.size())).host;
             scheduler.after(SECOND, () -> fault(absent::cutOff, absent::heal, random.nextLong(2 * graceMicros)));
@@ -243,7 +249,7 @@ final class ClientSimulation implements LogWitness {
             nodes[node].time.setWall(nodes.length == 1 ? random.nextLong(-3_600 * SECOND, 3_600 * SECOND) : 0);
             stopping.remove(node);
             start(node);
-            if (!isOrdinaryDay) {
+            if (!hasOnlyStops) {
                 disturbReturn(applications.get(random.nextInt(applications.size())).host);
             }
             // Clients get time to return before the next stop of an ordinary day.

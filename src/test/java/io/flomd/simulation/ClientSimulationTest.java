@@ -27,7 +27,7 @@ class ClientSimulationTest {
         LEASE_COUNTED_FROM_THE_ANSWER(
                 481, "client/lease/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
         LEASE_ENDED_WHILE_HOLDERS_STOP(
-                206, "client/lease/LeaseSession", "revokeAbandoned", "hasPassed", "true", "that has ended"),
+                206, "client/lease/AbandonedLeases", "onWorkEnded", "allMatch", "true", "that has ended"),
         ONE_LONG_ATTEMPT(
                 17, "client/failover/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
         LATE_ANSWERS_IGNORED(197, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
@@ -48,6 +48,8 @@ class ClientSimulationTest {
         SOCKET_CLOSED_WHILE_HOLDERS_STOP(0, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
         PROMISE_TRUSTED_AFTER_RESUMPTION(0, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
         RELEASES_NOT_REPEATED(0, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
+        SESSION_ENDED_WHILE_ONE_JOB_STOPS(0, SESSION, "onWorkEnded", "isEmpty", "true", "was released while"),
+        LATE_RELEASE_DROPPED(0, SESSION, "claimSearch", "isSearching", "true", "stays taken"),
         REQUESTS_NOT_SENT_AGAIN(
                 83, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 

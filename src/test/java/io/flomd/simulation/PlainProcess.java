@@ -18,9 +18,6 @@ import java.util.Random;
 final class PlainProcess implements PlayedConnectionSession.Caller {
     private static final long SECOND = 1_000_000;
 
-    /** An attempt that is under way can take 10 seconds, and the simulated network needs up to 2 seconds. */
-    private static final long DELIVERY_MICROS = 15 * SECOND;
-
     private static final long RESET_NOTICE_MICROS = 3 * SECOND;
     private static final String SHARED = "/plain";
     private static final ClientSettings SETTINGS = ClientSettings.builder(new ServerAddress.Tcp("simulated", 1))
@@ -152,9 +149,9 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
         wasPaused |= host.time.isFrozen();
         servedSinceMicros = isServed && host.isHealthy() && !host.isStranded() ? servedSinceMicros : now;
         for (Work work : works) {
-            if (world.isOrdinaryDay
+            if (world.hasOnlyStops
                     && !isSettled(work)
-                    && now - Math.max(work.endMicros, servedSinceMicros) > DELIVERY_MICROS) {
+                    && now - Math.max(work.endMicros, servedSinceMicros) > ClientSimulation.DELIVERY_MICROS) {
                 world.fail(work.name + " stays taken after its release");
             }
         }

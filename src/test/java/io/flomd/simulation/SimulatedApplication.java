@@ -11,7 +11,9 @@ import io.flomd.engine.LeaseSecret;
 import io.flomd.table.model.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ final class SimulatedApplication {
     private final Scheduler scheduler;
     private final Random random;
     private final ClientSimulation world;
+
+    /** The leases that were given up and still exist, with the moments by which their jobs have stopped. */
+    private final Map<SessionId, Long> lostLeases = new LinkedHashMap<>();
 
     private long servedSinceMicros;
     /** When the latest undisturbed period began that was long enough for a renewal. */
@@ -89,10 +94,15 @@ final class SimulatedApplication {
         } else if (now - servedSinceMicros >= world.renewalMicros()) {
             chanceMicros = now - world.renewalMicros();
         }
+        lostLeases.forEach((lease, stoppedMicros) -> require(
+                !world.hasOnlyStops
+                        || now - Math.max(stoppedMicros, servedSinceMicros) < ClientSimulation.DELIVERY_MICROS,
+                lease + " stays taken after its release"));
     }
 
     /** Checks that nothing here relies on a lock that the table has released. */
     void onSessionEnded(SessionId ended) {
+        lostLeases.remove(ended);
         for (Job job : jobs) {
             if (job.secret != null && LeaseSecret.keyOf(job.secret).session().equals(ended)) {
                 require(!job.isWorking(), job + " still works under a lease that has ended");
@@ -112,6 +122,7 @@ final class SimulatedApplication {
         private final long startMicros = scheduler.nowMicros();
         private final long startNanos = host.nanos();
         private @Nullable String secret;
+        private Runnable release = () -> {};
 
         Job(LockRequest request) {
             this.request = request;
@@ -130,11 +141,9 @@ final class SimulatedApplication {
         public void onGranted(String lease, long token, Runnable release) {
             require(wasPaused() || !world.isWorkingOn(request), this + " overlaps with another job");
             secret = lease;
-            host.time.after(random.nextInt(random.nextBoolean() ? 120_000_000 : 2_000_000), () -> {
-                if (end(Outcome.FINISHED)) {
-                    release.run();
-                }
-            });
+            this.release = release;
+            host.time.after(
+                    random.nextInt(random.nextBoolean() ? 120_000_000 : 2_000_000), () -> end(Outcome.FINISHED));
         }
 
         @Override
@@ -166,6 +175,9 @@ final class SimulatedApplication {
             require(
                     wasPaused() || chanceMicros < scheduler.nowMicros() - RENEWAL_PERIOD_MICROS,
                     this + " has lost a lock that it could have renewed: " + loss);
+            if (loss.kind() == LockLoss.Kind.CONNECTION_BROKEN) {
+                lostLeases.put(LeaseSecret.keyOf(secret).session(), scheduler.nowMicros() + nanosToStop / 1_000);
+            }
             host.after(nanosToStop - Math.min(nanosToStop, 2_000), () -> end(Outcome.LOST));
             if (random.nextInt(4) == 0) {
                 // The network returns just too late, and another job begins while this one is still stopping.
@@ -177,12 +189,11 @@ final class SimulatedApplication {
             }
         }
 
-        private boolean end(Outcome outcome) {
-            boolean isFirst = jobs.remove(this);
-            if (isFirst) {
+        private void end(Outcome outcome) {
+            if (jobs.remove(this)) {
                 world.outcomes.add(outcome);
+                release.run();
             }
-            return isFirst;
         }
 
         @Override

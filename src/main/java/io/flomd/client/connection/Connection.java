@@ -166,7 +166,7 @@ public final class Connection {
         ConnectionEffect effect = session.onMessage(message, System.nanoTime());
         if (effect instanceof ConnectionEffect.Suspended) {
             isResuming = true;
-            resumer().expect();
+            resumer().expect(this);
         }
         return effect;
     }
@@ -286,7 +286,7 @@ public final class Connection {
         return hasReadAll;
     }
 
-    /** Ends a suspended connection that no server has resumed in time. */
+    /** Gives up a suspended connection that no server has resumed in time. */
     void onNoServer() {
         carryOut(inSession(ConnectionSession::onNoServer));
     }
@@ -325,16 +325,54 @@ public final class Connection {
     /** Like {@link #onEnd}, for the holder of a lock. */
     void hold(Consumer<ConnectionEnd> holder) {
         synchronized (this) {
-            session.onHeld();
+            session.onHeld(holder);
         }
         onEnd(holder);
     }
 
-    /** Reverts {@link #hold}. */
-    synchronized void forget(Consumer<ConnectionEnd> holder) {
-        if (endListeners.remove(holder)) {
-            session.onReleased();
+    /**
+     * Reverts {@link #hold}, and sends the release.
+     *
+     * @throws FlomException if it cannot be sent
+     */
+    void release(Consumer<ConnectionEnd> holder, FlomMessage.Unlock unlock) {
+        synchronized (this) {
+            endListeners.remove(holder);
         }
+        try {
+            send(unlock);
+        } finally {
+            onWorkEnded(holder);
+        }
+    }
+
+    /** Reverts {@link #hold} for a lock that is lost. */
+    void releaseLost(Consumer<ConnectionEnd> holder, FlomMessage.Unlock unlock) {
+        synchronized (this) {
+            session.onLostLockReleased(unlock);
+        }
+        onWorkEnded(holder);
+    }
+
+    private void onWorkEnded(Consumer<ConnectionEnd> holder) {
+        synchronized (this) {
+            if (!session.onWorkEnded(holder)) {
+                return;
+            }
+        }
+        closeSocket(false);
+        searchIfNeeded();
+    }
+
+    /** Looks for a server if the session has releases to deliver, and nothing is looking for one. */
+    void searchIfNeeded() {
+        synchronized (this) {
+            if (!session.claimSearch()) {
+                return;
+            }
+            resumer().expect(this);
+        }
+        resumer().start(this);
     }
 
     /**
@@ -604,15 +642,24 @@ public final class Connection {
     }
 
     public static void closeGracefully(Collection<Connection> all, Duration limit) {
-        long deadlineNanos = System.nanoTime() + Times.nanos(limit);
+        long startNanos = System.nanoTime();
+        long deadlineNanos = startNanos + Times.nanos(limit);
         for (Connection connection : all) {
             connection.onClosing();
             connection.closeSocket(true);
         }
         for (Connection connection : all) {
             connection.awaitEnd(Duration.ofNanos(deadlineNanos - System.nanoTime()));
-            connection.close();
+            if (connection.awaitsConfirmation()) {
+                connection.resumer().closeLater(connection, startNanos);
+            } else {
+                connection.close();
+            }
         }
+    }
+
+    private synchronized boolean awaitsConfirmation() {
+        return session.awaitsConfirmation(System.nanoTime());
     }
 
     private synchronized void onClosing() {

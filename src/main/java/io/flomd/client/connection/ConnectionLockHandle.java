@@ -105,10 +105,14 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
     }
 
     @Override
+    public void onWorkEnded() {
+        connection.releaseLost(this, new FlomMessage.Unlock(resource.bytesAsText(), true));
+    }
+
+    @Override
     public void release(boolean rollback) {
-        connection.forget(this);
         try {
-            connection.send(new FlomMessage.Unlock(resource.bytesAsText(), rollback));
+            connection.release(this, new FlomMessage.Unlock(resource.bytesAsText(), rollback));
         } catch (RuntimeException | Error e) {
             connection.close();
             throw e;

@@ -12,7 +12,9 @@ import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.PromiseAttributes;
 import io.flomd.wire.ReturnCode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +37,13 @@ import org.jspecify.annotations.Nullable;
  * SUSPENDED  a release or a downgrade            SUSPENDED  remember it
  * SUSPENDED  a server resumes it in time         OPEN       give the promise up, repeat the releases, and only
  *                                                           then tell the server
- * SUSPENDED  a refusal, or the promise runs out  ENDED      lose the locks
- * SUSPENDED  close                               RELEASING  go on looking for a server
+ * SUSPENDED  a server refuses it                 ENDED      lose the locks
+ * SUSPENDED  the promise runs out, with locks    GIVEN_UP   lose the locks, and stop looking for a server
+ * SUSPENDED  the same without locks, or close    RELEASING  go on looking for a server, without a limit
+ * LINGERING  the last lock is released           ENDED      reset the socket
+ * GIVEN_UP   the last lock is released           RELEASING  look for a server, without a limit
  * RELEASING  a server resumes it                 ENDED      repeat the releases, and close the socket
- * RELEASING  a refusal, or the promise runs out  ENDED
+ * RELEASING  a server refuses it                 ENDED
  * </pre>
  *
  * <p>{@link SessionClock} says how long the locks can be trusted. A session that has ended is never revived. The
@@ -54,6 +59,7 @@ final class ConnectionSession {
     private enum State {
         OPEN,
         SUSPENDED,
+        GIVEN_UP,
         RELEASING,
         LINGERING,
         CARRIED,
@@ -69,20 +75,23 @@ final class ConnectionSession {
 
     private final PendingAnswers pending = new PendingAnswers();
     private final UnconfirmedChanges unconfirmed = new UnconfirmedChanges();
+    /** The locks under which the application may be working, even if they are lost. */
+    private final Set<Object> holders = new HashSet<>();
 
     private State state = State.OPEN;
     private Endpoints endpoints;
     private SessionClock clock;
     private long lastAnswerNanos;
-    private int holders;
 
     private boolean sendsHeartbeats;
     private boolean hasAskedForTimeout;
     private boolean hasAnswered;
     private boolean isFlomd;
     private boolean isClosedHere;
+    private boolean isSearching;
+    private boolean hasReported;
 
-    /** The promise while the session needs a server that resumes it, and otherwise null. */
+    /** The promise while a server may keep the session without a socket, and otherwise null. */
     private @Nullable LeaseReplyAttributes promise;
 
     /** Why the session ends, if silence or a notice has revealed that before the socket did; otherwise null. */
@@ -141,13 +150,57 @@ final class ConnectionSession {
     }
 
     /** Records that the application has received a lock. */
-    void onHeld() {
-        holders++;
+    void onHeld(Object holder) {
+        holders.add(holder);
     }
 
-    /** Records that the application has released a lock. */
-    void onReleased() {
-        holders--;
+    /** Remembers the release of a lost lock, if a server may still keep it. */
+    void onLostLockReleased(FlomMessage.Unlock unlock) {
+        if (state == State.GIVEN_UP) {
+            unconfirmed.onSending(unlock);
+        }
+    }
+
+    /**
+     * Records that the application has released a lock.
+     *
+     * @return whether the driver must end the session at the server, because this was the last of its lost locks
+     */
+    boolean onWorkEnded(Object holder) {
+        holders.remove(holder);
+        if (!holders.isEmpty() || (state != State.GIVEN_UP && state != State.LINGERING)) {
+            return false;
+        }
+        state = state == State.GIVEN_UP ? State.RELEASING : State.ENDED;
+        return true;
+    }
+
+    /** Returns whether the caller must begin to look for a server that takes the releases. */
+    boolean claimSearch() {
+        boolean isNeeded = state == State.RELEASING && !isSearching;
+        isSearching |= isNeeded;
+        return isNeeded;
+    }
+
+    /** Whether a recent release may have crossed a promise, whose secret the client then needs to repeat it. */
+    boolean awaitsConfirmation(long nowNanos) {
+        return state == State.OPEN
+                && isFlomd
+                && sendsHeartbeats
+                && clock.isTrusted(nowNanos)
+                && !unconfirmed.releasedNames().isEmpty();
+    }
+
+    /** Returns the locks whose releases no server has confirmed, but only to the first caller. */
+    List<String> claimUnconfirmed() {
+        List<String> names = hasReported || state == State.ENDED ? List.of() : unconfirmed.releasedNames();
+        hasReported = true;
+        return names;
+    }
+
+    /** Returns what is left of a promise. */
+    long promisedNanos(long nowNanos) {
+        return clock.trust.promisedNanos(0, nowNanos);
     }
 
     /**
@@ -205,20 +258,22 @@ final class ConnectionSession {
     private ConnectionEffect suspend(LeaseReplyAttributes news) {
         state = State.SUSPENDED;
         promise = news;
+        isSearching = true;
         clock.onPromise(news.leftMillis());
         List<ConnectionRequest> open = pending.open();
         pending.forgetUnanswered();
         return new ConnectionEffect.Suspended(open);
     }
 
-    /** Whether the session needs a server that resumes it. */
+    /** Whether a server may keep the session without a socket. */
     boolean isSuspended() {
         return promise != null;
     }
 
-    /** Returns for how long to look for that server. */
+    /** Returns for how long to look for a server that resumes the session. */
     Patience resumePatience(ClientSettings settings, long nowNanos) {
-        Patience.Limits limits = new Patience.Limits(0, 0, clock.trust.promisedNanos(0, nowNanos));
+        Patience.Limits limits =
+                new Patience.Limits(0, 0, state == State.RELEASING ? Times.MAX_NANOS : promisedNanos(nowNanos));
         Patience patience = new Patience(limits, null, settings, nowNanos, nowNanos);
         patience.onQueued(nowNanos);
         patience.onQueueLost(Refusals.shuttingDown(endpoints.server), nowNanos);
@@ -226,12 +281,13 @@ final class ConnectionSession {
     }
 
     /**
-     * Returns the request with which a new connection, the carrier, resumes this session; null if none is needed.
+     * Returns the request with which a new connection, the carrier, resumes this session. Null ends the search.
      *
      * @param attempt increases with each call, so that a late attempt cannot take the session from a newer one
      */
     FlomMessage.@Nullable LockRequest resumeRequest(ClientSettings settings, long attempt) {
-        return promise == null
+        isSearching = state == State.SUSPENDED || state == State.RELEASING;
+        return promise == null || !isSearching
                 ? null
                 : LeaseRpc.message(settings, null, settings.process())
                         .promising(new PromiseAttributes(promise.promise(), attempt + "@" + promise.secret()));
@@ -243,19 +299,24 @@ final class ConnectionSession {
         LeaseReplyAttributes reply = answer.lease();
         String server = carrier.endpoints.server;
         if (reply != null && reply.state().equals(LeaseReplyAttributes.RESUMED)) {
-            return promise == null || carrier.isClosedHere || carrier.clock.isHeartbeatDue(nowNanos)
+            return promise == null
+                            || state == State.GIVEN_UP
+                            || carrier.isClosedHere
+                            || carrier.clock.isHeartbeatDue(nowNanos)
                     ? new ConnectionEffect.NotResumed(Refusals.silence(server))
                     : resume(carrier, promise.promise(), nowNanos);
-        } else if (reply != null && reply.isTemporary()) {
+        } else if (reply != null && reply.isTemporary() && clock.isTrusted(nowNanos)) {
+            // Attempts without a limit would keep that server alive, and its port taken.
             return new ConnectionEffect.NotResumed(Refusals.temporary(server));
         }
         String why = reply == null ? "it runs an earlier release" : EscapedText.plain(Refusals.why(reply));
-        return endPromise(Kind.CLOSED_BY_SERVER, "server " + server + " cannot resume the session: " + why);
+        return onRefused("server " + server + " cannot resume the session: " + why);
     }
 
     private ConnectionEffect resume(ConnectionSession carrier, long promiseNumber, long nowNanos) {
         carrier.state = State.CARRIED;
         state = state == State.SUSPENDED ? State.OPEN : State.ENDED;
+        isSearching = false;
         endpoints = carrier.endpoints;
         // The promise is given up here, before the server hears of that.
         clock = carrier.clock;
@@ -273,17 +334,28 @@ final class ConnectionSession {
     /** Handles the end of the search for a server that resumes the session. */
     @Nullable
     ConnectionEffect onNoServer() {
-        return endPromise(
-                Kind.CONNECTION_BROKEN, "server " + endpoints.server + " has stopped, and has not returned in time");
+        isSearching = false;
+        return giveUpPromise();
     }
 
-    private @Nullable ConnectionEffect endPromise(Kind kind, String detail) {
+    private @Nullable ConnectionEffect giveUpPromise() {
+        if (state != State.SUSPENDED) {
+            return null;
+        }
+        detectedEnd = new ConnectionEnd(
+                Kind.CONNECTION_BROKEN,
+                ReturnCode.RECV_ERROR,
+                "server " + endpoints.server + " has stopped, and has not returned in time");
+        return finish(holders.isEmpty() ? State.RELEASING : State.GIVEN_UP, detectedEnd, false);
+    }
+
+    private @Nullable ConnectionEffect onRefused(String detail) {
         if (promise == null) {
             return null;
         }
         promise = null;
         state = State.ENDED;
-        detectedEnd = new ConnectionEnd(kind, ReturnCode.RECV_ERROR, detail);
+        detectedEnd = new ConnectionEnd(Kind.CLOSED_BY_SERVER, ReturnCode.RECV_ERROR, detail);
         return finish(State.ENDED, detectedEnd, false);
     }
 
@@ -295,7 +367,7 @@ final class ConnectionSession {
     @Nullable
     ConnectionEffect onTime(long answerNanos, long nowNanos) {
         if (promise != null) {
-            return clock.isTrusted(nowNanos) ? null : onNoServer();
+            return clock.isTrusted(nowNanos) ? null : giveUpPromise();
         }
         boolean isExpired = clock.checkExpired(nowNanos);
         boolean isOverdue = pending.isOverdue(answerNanos, nowNanos) && !clock.isInGrace(nowNanos);
@@ -307,7 +379,7 @@ final class ConnectionSession {
                 ReturnCode.RECV_ERROR,
                 "server " + endpoints.server + " has not answered for "
                         + TimeUnit.NANOSECONDS.toSeconds(nowNanos - lastAnswerNanos) + " s");
-        return finish(holders > 0 ? State.LINGERING : State.ENDED, detectedEnd, true);
+        return finish(holders.isEmpty() ? State.ENDED : State.LINGERING, detectedEnd, true);
     }
 
     /**

@@ -69,7 +69,7 @@ public final class LockAcquirer {
         this.calls = calls;
         this.pool = pool;
         this.heartbeat = heartbeat;
-        this.resumptions = new Resumptions(new ServerCalls(settings, observer));
+        this.resumptions = new Resumptions(new ServerCalls(settings, observer), calls.failover.releaseWait);
     }
 
     /** Acquires the lock, retrying on other connections and servers until it is granted or finally refused. */

@@ -76,6 +76,9 @@ public interface LockHandle {
      */
     void drop();
 
+    /** Called when the application releases a lock that is lost. A server may still keep it for the session. */
+    default void onWorkEnded() {}
+
     /**
      * Waits, after {@link #release}, until a server has stored what the release records. Returns at once if it records
      * nothing.

@@ -5,21 +5,28 @@ import io.flomd.client.FlomException;
 import io.flomd.client.connection.ServerCalls.Attempts;
 import io.flomd.client.failover.Call;
 import io.flomd.client.failover.Patience;
+import io.flomd.client.failover.ReleaseWait;
 import io.flomd.client.failover.SessionTimeout;
 import io.flomd.client.transport.AsyncThreads;
 import io.flomd.client.transport.ChangeSignal;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Resumes the connections that a stopping server has suspended with a promise. Each gets a thread, which looks for a
- * server until the promise can no longer be trusted. A connection that the application has closed meanwhile is resumed
- * too, so that its locks become free. Thread-safe.
+ * server for as long as its {@link ConnectionSession} needs one, either to keep its locks or to release them.
+ * Thread-safe.
  */
 public final class Resumptions {
     private final ClientSettings settings;
@@ -27,26 +34,52 @@ public final class Resumptions {
     private final ServerCalls calls;
 
     private final ChangeSignal changes = new ChangeSignal();
-    private final AtomicInteger running = new AtomicInteger();
+    private final ReleaseWait releaseWait;
+    /** Has one entry for each thread that works for a connection. */
+    private final Queue<Connection> running = new ConcurrentLinkedQueue<>();
+    /** Held during a report, so that the process does not exit in the middle of it. */
+    private final ReentrantLock reporting = new ReentrantLock();
     /** Numbers the attempts, so that a late one cannot take a session from a newer one. */
     private final AtomicLong lastAttempt = new AtomicLong();
 
-    Resumptions(ServerCalls calls) {
+    private volatile boolean isClosed;
+
+    Resumptions(ServerCalls calls, ReleaseWait releaseWait) {
+        this.releaseWait = releaseWait;
         this.settings = calls.settings;
         this.calls = calls;
     }
 
     /** Announces a call of {@link #start}, so that a client that closes in between waits for it. */
-    void expect() {
-        running.incrementAndGet();
+    void expect(Connection connection) {
+        running.add(connection);
     }
 
     void start(Connection suspended) {
+        runFor(suspended, () -> resume(suspended));
+    }
+
+    /** Closes a connection whose server is slow to confirm its releases, because a promise may be on its way. */
+    void closeLater(Connection closing, long sinceNanos) {
+        expect(closing);
+        runFor(closing, () -> {
+            try {
+                closing.awaitEnd(Duration.ofNanos(releaseWait.untilNanos(sinceNanos) - System.nanoTime()));
+                if (!closing.isSuspended()) {
+                    report(List.of(closing));
+                }
+            } finally {
+                closing.close();
+            }
+        });
+    }
+
+    private void runFor(Connection connection, Runnable work) {
         AsyncThreads.run(() -> {
             try {
-                resume(suspended);
+                work.run();
             } finally {
-                running.decrementAndGet();
+                running.remove(connection);
                 changes.announce();
             }
         });
@@ -60,8 +93,12 @@ public final class Resumptions {
                     new Call(now, false, null, null, null),
                     patience,
                     (carrier, attempts) -> attempt(suspended, carrier, attempts) ? carrier : null);
-        } catch (RuntimeException | InterruptedException e) {
+        } catch (FlomException promiseHasRunOut) {
             suspended.onNoServer();
+            suspended.searchIfNeeded();
+        } catch (RuntimeException | InterruptedException clientIsClosed) {
+            suspended.onNoServer();
+            report(List.of(suspended));
         }
     }
 
@@ -104,19 +141,54 @@ public final class Resumptions {
         return suspended.onResumeAnswer(carrier, answer);
     }
 
-    /**
-     * Waits until all connections are resumed or lost.
-     *
-     * @param deadlineNanos null to wait for as long as their promises hold
-     */
-    public void await(@Nullable Long deadlineNanos) {
-        if (running.get() > 0) {
-            changes.awaitUninterruptibly(() -> running.get() == 0, deadlineNanos);
+    /** Waits until all releases are delivered, for as long as the {@link ReleaseWait} allows. */
+    public void await(long closedNanos) {
+        while (!isSettled()) {
+            long now = System.nanoTime();
+            long leftNanos = releaseWait.untilNanos(closedNanos) - now;
+            if (releaseWait.staysForPromise()) {
+                for (Connection connection : running) {
+                    leftNanos = Math.max(leftNanos, connection.inSession(session -> session.promisedNanos(now)));
+                }
+            }
+            if (leftNanos <= 0) {
+                return;
+            }
+            changes.awaitUninterruptibly(this::isSettled, now + leftNanos);
         }
     }
 
-    /** Gives up all promises, now and later. */
+    private boolean isSettled() {
+        return isClosed || running.isEmpty();
+    }
+
+    /** Carries out {@link ReleaseWait#onSignal}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the close is never cancelled
+    public void onSignal() {
+        AsyncThreads.runAfter(releaseWait.leaveByNanos() - System.nanoTime(), this::close);
+    }
+
+    /** Gives up all promises and releases, now and later. */
     public void close() {
-        calls.close();
+        try {
+            report(running);
+        } finally {
+            calls.close();
+            isClosed = true;
+            changes.announce();
+        }
+    }
+
+    private void report(Collection<Connection> connections) {
+        reporting.lock();
+        try {
+            List<String> names = new ArrayList<>();
+            for (Connection connection : connections) {
+                names.addAll(connection.inSession(ConnectionSession::claimUnconfirmed));
+            }
+            calls.reportUnconfirmed(names);
+        } finally {
+            reporting.unlock();
+        }
     }
 }

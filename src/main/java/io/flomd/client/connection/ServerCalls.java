@@ -11,6 +11,7 @@ import io.flomd.client.failover.Failover.Round;
 import io.flomd.client.failover.OutageLimit;
 import io.flomd.client.failover.Patience;
 import io.flomd.client.failover.Refusals;
+import io.flomd.client.failover.ReleaseWait;
 import io.flomd.client.transport.ChangeSignal;
 import io.flomd.client.transport.Times;
 import java.time.Duration;
@@ -134,6 +135,13 @@ public final class ServerCalls {
     public void reportWait(@Nullable String description) {
         if (description != null && failover.claimNotice()) {
             observer.onWaitingForServer(description);
+        }
+    }
+
+    /** Tells the observer of the locks whose releases the client no longer tries to deliver. */
+    public void reportUnconfirmed(List<String> names) {
+        if (!names.isEmpty()) {
+            observer.onUnconfirmedRelease(ReleaseWait.describe(names));
         }
     }
 

@@ -1,9 +1,11 @@
 package io.flomd.client.connection;
 
+import io.flomd.resource.ResourceName;
 import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.OptionAttributes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
@@ -42,5 +44,16 @@ final class UnconfirmedChanges {
         List<FlomMessage> all = List.copyOf(messages);
         messages.clear();
         return all;
+    }
+
+    /** Returns the names of the released locks. */
+    List<String> releasedNames() {
+        List<String> names = new ArrayList<>();
+        for (FlomMessage message : messages) {
+            if (message instanceof FlomMessage.Unlock unlock) {
+                names.add(String.valueOf(ResourceName.ofBytesAsText(unlock.name())));
+            }
+        }
+        return names;
     }
 }

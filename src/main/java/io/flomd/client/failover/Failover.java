@@ -43,6 +43,7 @@ public final class Failover {
     private static final int MAX_DOUBLINGS = 10;
 
     public final AddressOrder order = new AddressOrder();
+    public final ReleaseWait releaseWait;
 
     private final ClientSettings settings;
     private final LongUnaryOperator jitter;
@@ -120,6 +121,7 @@ public final class Failover {
     public Failover(ClientSettings settings, LongUnaryOperator jitter) {
         this.settings = settings;
         this.jitter = jitter;
+        this.releaseWait = new ReleaseWait(settings);
     }
 
     /** Returns why the most recent round has found no server, or null if a server has answered since. */

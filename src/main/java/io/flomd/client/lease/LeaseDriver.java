@@ -1,6 +1,7 @@
 package io.flomd.client.lease;
 
 import io.flomd.client.ClientSettings;
+import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.connection.Connection;
 import io.flomd.client.connection.LockHandle;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -46,6 +48,7 @@ public final class LeaseDriver implements LeaseSession.Environment {
 
     private final ServerCalls calls;
     private final SleepDetector sleep;
+    private final AtomicBoolean isFirstClose = new AtomicBoolean(true);
 
     // The following fields, and the session, are guarded by this lock.
     private final ReentrantLock lock = new ReentrantLock();
@@ -94,6 +97,9 @@ public final class LeaseDriver implements LeaseSession.Environment {
             session.onTime(now);
             event.accept(now);
             session.onTime(now);
+            if (!session.isAtRest()) {
+                requireTimer();
+            }
         } finally {
             if (session.isAtRest() || Times.hasPassed(session.dueNanos(), timerNanos - 1)) {
                 timerChanged.signal();
@@ -145,7 +151,7 @@ public final class LeaseDriver implements LeaseSession.Environment {
     }
 
     /** Lets the session catch up with both clocks. After a suspension, the caller may run before the timer does. */
-    void catchUp() {
+    public void catchUp() {
         run(this::checkSleep);
     }
 
@@ -259,7 +265,7 @@ public final class LeaseDriver implements LeaseSession.Environment {
     }
 
     /**
-     * Ends the lease, and waits up to {@link ClientSettings#closeTimeout} for the server. If the time is not zero, the
+     * Ends the lease, and waits for the server as {@link FlomClient#close} describes. If the time is not zero, the
      * lease and the given locks outlive the client, and the wait is up to {@link ClientSettings#answerTimeout}.
      */
     public void close(Duration time, Set<LockHandle> locks) {
@@ -273,6 +279,9 @@ public final class LeaseDriver implements LeaseSession.Environment {
         long endNanos = System.nanoTime() + limitNanos;
         announce(now -> session.close(Times.millis(time), left, limitNanos, now));
         changes.awaitUninterruptibly(() -> read(session::isAtRest), null);
+        if (isFirstClose.getAndSet(false)) {
+            calls.reportUnconfirmed(read(session::unconfirmedReleases));
+        }
         Connection last = finished;
         if (last != null) {
             last.awaitEnd(Duration.ofNanos(endNanos - System.nanoTime()));

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ final class LeaseLinks {
     private final ClientSettings settings;
     private final Failover failover;
     private final Function<Failover.Attempt, LeaseLink> connector;
+    private final Supplier<Failover.Search> searches;
     private final Owner owner;
     private final long answerNanos;
 
@@ -58,10 +60,15 @@ final class LeaseLinks {
     private long dueNanos = Times.NEVER;
 
     LeaseLinks(
-            ClientSettings settings, Failover failover, Function<Failover.Attempt, LeaseLink> connector, Owner owner) {
+            ClientSettings settings,
+            Failover failover,
+            Supplier<Failover.Search> searches,
+            Function<Failover.Attempt, LeaseLink> connector,
+            Owner owner) {
         this.settings = settings;
         this.failover = failover;
         this.connector = connector;
+        this.searches = searches;
         this.owner = owner;
         this.answerNanos = Times.nanos(settings.answerTimeout());
     }
@@ -102,7 +109,7 @@ final class LeaseLinks {
     /** Begins the attempts, unless they are under way. */
     void seekConfirmation(long nowNanos) {
         if (search == null) {
-            search = failover.searchForLease();
+            search = searches.get();
             searchNanos = nowNanos;
             if (current == null) {
                 connect(nowNanos);

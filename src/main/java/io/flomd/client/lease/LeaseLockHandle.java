@@ -171,6 +171,14 @@ public final class LeaseLockHandle implements LockHandle {
     }
 
     @Override
+    public void onWorkEnded() {
+        driver.run(now -> {
+            state.hasWorkEnded = true;
+            driver.session.onChanged(state, now);
+        });
+    }
+
+    @Override
     public void release(boolean withRollback) {
         change(now -> {
             if (!state.release(withRollback)) {

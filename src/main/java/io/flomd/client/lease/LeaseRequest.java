@@ -62,6 +62,8 @@ final class LeaseRequest {
     long scheduledNanos = Times.NEVER;
     /** Whether a server may know the request under its current number. */
     boolean wasSent;
+    /** Whether the application has released the lock, even a lost one. */
+    boolean hasWorkEnded;
 
     String server = "";
     /** The answer with which the caller gets the lock. */
@@ -282,6 +284,7 @@ final class LeaseRequest {
 
     /** Releases the lock or withdraws the request. Returns false if that has already happened. */
     boolean release(boolean withRollback) {
+        hasWorkEnded = true;
         commits |= Internals.commitsOnRelease(request, withRollback);
         if (!isDecided()) {
             failure = Refusals::clientClosed;

@@ -8,15 +8,15 @@ import io.flomd.client.failover.Failover;
 import io.flomd.client.failover.Failover.Round;
 import io.flomd.client.failover.Patience;
 import io.flomd.client.failover.Refusals;
+import io.flomd.client.failover.ReleaseWait;
 import io.flomd.client.failover.SessionTimeout;
 import io.flomd.client.lease.LeaseLink.Purpose;
 import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * OPEN     a server confirms a renewal after that     OPEN     give the promise up, and only then say so
  * OPEN     a renewal is due, and nobody used it       ENDING   ask the server to end the lease
  * OPEN     the trusted time passes                    IDLE     lose the locks, restart the waiting requests,
- *                                                              and end the lease once its holders have stopped
+ *                                                              and end the lease once all its locks are released
  * OPEN     a server no longer has the lease           IDLE     lose the locks, restart the waiting requests
  * ENDING   an answer or a failure                     IDLE
  * ENDING   a request, or open                         OPENING  as in IDLE
@@ -54,8 +54,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #dueNanos}. Not thread-safe.
  */
 public final class LeaseSession implements LeaseLinks.Owner {
-    static final int MAX_ABANDONED = 16;
-
     /** Renewal intervals differ between leases by up to this fraction, so that clients do not renew together. */
     private static final double JITTER = 0.1;
 
@@ -88,8 +86,9 @@ public final class LeaseSession implements LeaseLinks.Owner {
     private final SessionRequests requests = new SessionRequests();
     /** The calls that wait for the lease to open. */
     private final Set<Patience> openers = new LinkedHashSet<>();
-    /** The secrets of lost leases that may still exist, with the moments by which their holders have stopped. */
-    private final Map<String, Long> abandoned = new LinkedHashMap<>();
+
+    private final AbandonedLeases abandoned;
+    private final ReleaseWait releaseWait;
 
     private State state = State.IDLE;
     private String secret = "";
@@ -113,17 +112,19 @@ public final class LeaseSession implements LeaseLinks.Owner {
     private @Nullable LeaseLink attached;
     private long closeByNanos = Times.NEVER;
     private long finalTtlMillis;
-    private boolean staysForPromise;
+    private long closedNanos;
 
     LeaseSession(ClientSettings settings, Failover failover, Environment environment) {
         this.environment = environment;
         this.ttlMillis = Times.millis(Objects.requireNonNull(settings.lease()));
-        this.links = new LeaseLinks(settings, failover, environment::connect, this);
+        this.links = new LeaseLinks(settings, failover, failover::searchForLease, environment::connect, this);
+        this.abandoned = new AbandonedLeases(settings, failover, environment::connect);
+        this.releaseWait = failover.releaseWait;
     }
 
     /** Whether nothing can happen until the application calls again. */
     boolean isAtRest() {
-        return state == State.CLOSED || (state == State.IDLE && requests.isEmpty());
+        return (state == State.CLOSED || (state == State.IDLE && requests.isEmpty())) && !abandoned.links.isSearching();
     }
 
     /** Returns the secret of the lease, or null if there is none. */
@@ -153,13 +154,31 @@ public final class LeaseSession implements LeaseLinks.Owner {
     /** Returns when {@link #onTime} has work, or {@link Times#NEVER}. */
     long dueNanos() {
         long own = Times.earlier(confirmByNanos(), links.isSearching() ? links.dueNanos() : nextRenewalNanos());
-        return Times.earlier(own, requests.dueNanos());
+        long ofAbandoned = Times.earlier(abandoned.links.dueNanos(), lastDeliveryNanos());
+        return Times.earlier(Times.earlier(own, ofAbandoned), requests.dueNanos());
+    }
+
+    /** Returns when a closed session stops trying to end the leases that it has given up, or {@link Times#NEVER}. */
+    private long lastDeliveryNanos() {
+        if (state != State.CLOSED || !abandoned.links.isSearching()) {
+            return Times.NEVER;
+        }
+        return unconfirmedReleases().isEmpty() ? closedNanos : releaseWait.untilNanos(closedNanos);
+    }
+
+    /** Returns the released locks of the leases that were given up, and that no server has ended yet. */
+    List<String> unconfirmedReleases() {
+        return abandoned.releasedNames();
     }
 
     @Override
     public long confirmByNanos() {
+        if (!validity.isPromised()) {
+            return Times.earlier(validity.untilNanos(), closeByNanos);
+        }
+        long end = releaseWait.leaveByNanos();
         return Times.earlier(
-                validity.untilNanos(), staysForPromise && validity.isPromised() ? Times.NEVER : closeByNanos);
+                validity.untilNanos(), end == Times.NEVER && !releaseWait.staysForPromise() ? closeByNanos : end);
     }
 
     /** Describes the wait of some call for a server, or returns null if none is worth a message. */
@@ -187,6 +206,10 @@ public final class LeaseSession implements LeaseLinks.Owner {
         if (requests.onTime(links.whyUnreachable(nowNanos), nowNanos) || (state == State.IDLE && !openers.isEmpty())) {
             use(nowNanos);
         }
+        if (Times.hasPassed(lastDeliveryNanos(), nowNanos)) {
+            abandoned.close();
+        }
+        abandoned.links.onTime(nowNanos);
         links.onTime(nowNanos);
         if (!links.isSearching() && Times.hasPassed(nextRenewalNanos(), nowNanos)) {
             state = checkUnused() ? State.ENDING : state;
@@ -248,6 +271,9 @@ public final class LeaseSession implements LeaseLinks.Owner {
     /** Handles a change that the application has made to a request, such as its release. */
     void onChanged(LeaseRequest request, long nowNanos) {
         requests.update(request, nowNanos);
+        if (request.isFinished()) {
+            abandoned.onWorkEnded(nowNanos);
+        }
     }
 
     /**
@@ -255,7 +281,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
      *
      * @param detachMillis for how long the lease outlives the client; 0 ends it
      * @param left the locks that stay held for that time
-     * @param limitNanos how long to try to tell a server
+     * @param limitNanos how long to try to tell a server, unless the {@link ReleaseWait} applies
      */
     void close(long detachMillis, Set<LeaseRequest> left, long limitNanos, long nowNanos) {
         if (state == State.CLOSING || state == State.CLOSED) {
@@ -263,7 +289,10 @@ public final class LeaseSession implements LeaseLinks.Owner {
         }
         state = State.CLOSING;
         finalTtlMillis = detachMillis;
-        closeByNanos = nowNanos + limitNanos;
+        closedNanos = nowNanos;
+        closeByNanos = detachMillis > 0 || requests.granted().isEmpty()
+                ? nowNanos + limitNanos
+                : releaseWait.untilNanos(nowNanos);
         openers.clear();
         requests.forEach(nowNanos, request -> {
             if (!left.contains(request)) {
@@ -273,29 +302,22 @@ public final class LeaseSession implements LeaseLinks.Owner {
         proceed(nowNanos);
     }
 
-    /** Makes {@link #close} wait for a server for as long as a promise holds. */
-    public void stayForPromise() {
-        staysForPromise = true;
-    }
-
-    /** Reverts {@link #stayForPromise}, and gives up a lease that only a promise keeps alive. */
-    public void stopStaying(long nowNanos) {
-        staysForPromise = false;
-        if (validity.isPromised()) {
-            onSilence(nowNanos);
-        }
+    private LeaseLinks linksOf(LeaseLink link) {
+        return abandoned.links.contains(link) ? abandoned.links : links;
     }
 
     void onConnected(LeaseLink link, String address, int addressCount, long nowNanos) {
         link.server = address;
         link.addressCount = addressCount;
         link.heardNanos = nowNanos;
-        links.onConnected(link, nowNanos);
+        linksOf(link).onConnected(link, nowNanos);
     }
 
     /** Handles a connection that could not be opened, or has ended. */
     void onFailure(LeaseLink link, FlomException why, long nowNanos) {
-        if (!links.contains(link)) {
+        if (abandoned.links.contains(link)) {
+            abandoned.links.onFailure(link, why, nowNanos);
+        } else if (!links.contains(link)) {
             return;
         } else if (state == State.ENDING) {
             end(Internals.CLOSED, null, nowNanos);
@@ -306,7 +328,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
     }
 
     void onAnswer(LeaseLink link, LockAnswer answer, long nowNanos) {
-        if (!links.contains(link)) {
+        if (!linksOf(link).contains(link)) {
             return;
         }
         link.heardNanos = nowNanos;
@@ -315,7 +337,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
             onFailure(link, Refusals.noLeases(link.server), nowNanos);
         } else if (reply.request() == 0 && answer.step() == LockAnswer.FIRST) {
             onLeaseReply(link, link.unanswered.remove(), reply, nowNanos);
-        } else if (reply.state().equals(LeaseReplyAttributes.PROMISED)) {
+        } else if (reply.state().equals(LeaseReplyAttributes.PROMISED) && links.contains(link)) {
             validity.onPromise(reply.promise(), reply.leftMillis(), nowNanos);
         } else if (link == links.current() && reply.request() == 0) {
             onEndedByServer(link, "has terminated the lease", nowNanos);
@@ -326,7 +348,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
 
     private void onLeaseReply(LeaseLink link, LeaseLink.Message asked, LeaseReplyAttributes reply, long nowNanos) {
         if (asked.purpose() == Purpose.REVOKE) {
-            abandoned.remove(asked.secret());
+            abandoned.onEnded(link, asked.secret(), nowNanos);
         } else if (asked.purpose() == Purpose.FINISH) {
             end(Internals.CLOSED, link, nowNanos);
         } else if (reply.isTemporary() && asked.purpose() == Purpose.RENEW && !isOnTemporaryServer) {
@@ -355,7 +377,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
             requests.attach(link, nowNanos);
         }
         // Only the server of the current connection will make the next promise. A session that stays needs the time.
-        boolean mayGiveUp = link == links.current() && !staysForPromise;
+        boolean mayGiveUp = link == links.current() && !releaseWait.staysForPromise();
         if (mayGiveUp && validity.giveUpPromise(reply.promise(), sinceNanos, nowNanos)) {
             renewalNanos = nowNanos;
         }
@@ -386,7 +408,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
             link.ask(new LeaseLink.Message(Purpose.FINISH, secret, finalTtlMillis, 0, givenUp, true, nowNanos));
             return;
         } else if (!isCurrent) {
-            revokeAbandoned(link, nowNanos);
+            abandoned.ask(link, nowNanos);
         } else if (!isConfirmed) {
             requests.refreshExpiries(nowNanos);
         }
@@ -396,15 +418,6 @@ public final class LeaseSession implements LeaseLinks.Owner {
                 !validity.isKnown()
                         ? new LeaseLink.Message(Purpose.OPEN, secret, ttlMillis, attachment, givenUp, false, nowNanos)
                         : new LeaseLink.Message(Purpose.RENEW, secret, null, attachment, givenUp, isCurrent, nowNanos));
-    }
-
-    /** A connection uses one lease at a time, so only a new one can end earlier leases. */
-    private void revokeAbandoned(LeaseLink link, long nowNanos) {
-        for (Map.Entry<String, Long> lease : abandoned.entrySet()) {
-            if (Times.hasPassed(lease.getValue(), nowNanos)) {
-                link.ask(new LeaseLink.Message(Purpose.REVOKE, lease.getKey(), 0L, 0, 0, false, nowNanos));
-            }
-        }
     }
 
     @Override
@@ -445,10 +458,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
     private void onSilence(long nowNanos) {
         long stopByNanos = validity.stopByNanos();
         boolean hasHolders = requests.hasHolders();
-        abandoned.put(secret, hasHolders ? stopByNanos : nowNanos);
-        if (abandoned.size() > MAX_ABANDONED) {
-            abandoned.remove(abandoned.keySet().iterator().next());
-        }
+        abandoned.add(secret, requests.granted(), nowNanos);
         LockLoss why = new LockLoss(
                 LockLoss.Kind.CONNECTION_BROKEN, "no server renewed the lease in time; the last server was " + server);
         forgetLease(null);

@@ -7,6 +7,7 @@ import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -52,6 +53,17 @@ final class SessionRequests {
     boolean hasHolders() {
         return byNumber.values().stream()
                 .anyMatch(request -> request.machine.state().isGranted());
+    }
+
+    /** Returns the requests whose locks the application has received, and a server may still keep. */
+    List<LeaseRequest> granted() {
+        List<LeaseRequest> granted = new ArrayList<>();
+        for (LeaseRequest request : byNumber.values()) {
+            if (request.grant != null) {
+                granted.add(request);
+            }
+        }
+        return granted;
     }
 
     long dueNanos() {

@@ -49,6 +49,7 @@ public final class PlayedConnectionSession {
     private ConnectionSession session;
     private Line line;
     private @Nullable ConnectionRequest request;
+    private String requestedName;
     private long attempts;
     private long wakeNanos;
     private final NavigableMap<Long, Long> sleeps = new TreeMap<>();
@@ -75,6 +76,7 @@ public final class PlayedConnectionSession {
     }
 
     public void acquire(String name) {
+        requestedName = name;
         request = new ConnectionRequest(false);
         send(
                 session.announcing(new FlomMessage.LockRequest(null, name, LockMode.EX.code(), true, 1, true, 0, true)),
@@ -84,12 +86,23 @@ public final class PlayedConnectionSession {
     /** Releases a lock whose work has ended. */
     public void release(String name) {
         if (session.end() == null) {
-            session.onReleased();
             send(new FlomMessage.Unlock(name, false), null);
+        } else {
+            session.onLostLockReleased(new FlomMessage.Unlock(name, true));
+        }
+        if (session.onWorkEnded(name)) {
+            closeSocket();
+            searchIfNeeded();
         }
     }
 
-    /** Closes the connection in an orderly way. The process stays for a server that has promised. */
+    private void searchIfNeeded() {
+        if (session.claimSearch()) {
+            new Resumption().attempt();
+        }
+    }
+
+    /** Closes the connection in an orderly way. The process lives on. */
     public void close() {
         if (session == null) {
             return;
@@ -98,10 +111,11 @@ public final class PlayedConnectionSession {
         if (session.mayCloseSocket()) {
             line.socket.close();
         }
-        host.after(session.isSuspended() ? 0 : Times.nanos(settings.closeTimeout()), () -> {
-            carryOut(session.close());
-            closeSocket();
-        });
+        host.after(
+                session.isSuspended() ? 0 : nanosUntil(connector.failover.releaseWait.untilNanos(host.nanos())), () -> {
+                    carryOut(session.close());
+                    closeSocket();
+                });
     }
 
     /** Tells the session that the host has slept. */
@@ -177,7 +191,7 @@ public final class PlayedConnectionSession {
             boolean isGranted = request.state() == ConnectionRequest.State.HELD;
             request = null;
             if (isGranted) {
-                session.onHeld();
+                session.onHeld(requestedName);
             }
             caller.onDecided(isGranted);
         }
@@ -255,6 +269,7 @@ public final class PlayedConnectionSession {
             long pause = round == null ? 0 : patience.onRound(round, host.nanos());
             if (pause < 0) {
                 carryOut(session.onNoServer());
+                searchIfNeeded();
             } else {
                 host.after(pause, this::attempt);
             }
