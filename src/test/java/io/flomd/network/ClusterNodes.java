@@ -310,7 +310,7 @@ public final class ClusterNodes implements AutoCloseable {
     }
 
     /** Waits for a node to exit, and returns its exit status. */
-    int awaitEnd(String name) {
+    public int awaitEnd(String name) {
         return servers.process(name).awaitEnd(ServerLauncher.LIMIT);
     }
 

@@ -1,8 +1,12 @@
 package io.flomd.network;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** A simulated host, implemented as a network namespace. */
@@ -10,6 +14,7 @@ public final class Host {
     private final String name;
     private final String namespace;
     private final List<RunningProcess> processes = new ArrayList<>();
+    private volatile List<String> wrapper = List.of();
 
     Host(String name, String namespace) {
         this.name = name;
@@ -108,8 +113,17 @@ public final class Host {
         Commands.attempt(command);
     }
 
+    /** Gives the programs that start from now on a new boot ID, which is kept in a file in this folder. */
+    public void changeBootId(Path folder) throws IOException {
+        Path file = Files.writeString(Files.createTempFile(folder, "boot", ""), UUID.randomUUID() + "\n");
+        // Each call of "ip netns exec" has its own mount namespace.
+        wrapper = List.of(
+                "sh", "-c", "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"", file.toString());
+    }
+
     private List<String> inside(String... command) {
         List<String> whole = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
+        whole.addAll(wrapper);
         whole.addAll(Arrays.asList(command));
         return whole;
     }

@@ -29,6 +29,7 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
             case PROXY -> proxied;
             case ONLY_SERVER -> layout != Layout.THREE_NODES;
             case PERSISTENT_SERVER -> layout == Layout.ONE_NODE;
+            case SHARED_HOST -> layout != Layout.IN_MEMORY && !proxied;
             case CLIENT_PORT -> layout == Layout.THREE_NODES && !proxied;
             case FOLLOWER, LEADER, OTHER_NODE, ALL_NODES -> layout == Layout.THREE_NODES;
         };
@@ -47,6 +48,13 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
     /** Returns the name of a lock that no other client or cell of the deployment uses. */
     String lock(Client client) {
         return "/" + String.join("-", route(), word(moment), word(client), "job");
+    }
+
+    /** Whether the holders exit while no server can take their releases. */
+    boolean strandsReleases() {
+        return fault.target == Fault.Target.SHARED_HOST
+                && layout == Layout.ONE_NODE
+                && fault != Fault.PATCH_DAY_JOBS_FIRST;
     }
 
     /** Returns the cell with the same servers and route in which nothing fails. */

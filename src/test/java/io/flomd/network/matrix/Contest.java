@@ -1,6 +1,9 @@
 package io.flomd.network.matrix;
 
+import static org.awaitility.Awaitility.await;
+
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -20,6 +23,19 @@ record Contest(Cell cell, Client client, Job holder, Job next, Job latecomer) {
 
     /** How often another host tries the crontab line with a keep time, which must not run again. */
     private static final Duration CRONTAB_INTERVAL = Duration.ofSeconds(10);
+
+    /** The time that the jobs need to exit when their host shuts down. */
+    private static final long EXIT_MILLIS = 500;
+
+    /** Stops the holders as their host's shutdown does. Each flom gets TERM, and each job soon ends properly. */
+    static void shutDownHolders(List<Contest> contests) {
+        contests.stream().filter(contest -> contest.client.isCommand()).forEach(contest -> contest.holder.terminate());
+        Pause.until(System.currentTimeMillis() + EXIT_MILLIS);
+        contests.forEach(contest -> contest.holder.finish());
+        await("the holders to exit")
+                .atMost(Duration.ofMillis(Timers.SESSION))
+                .until(() -> contests.stream().allMatch(contest -> contest.holder.hasExited()));
+    }
 
     Promise promise() {
         return client == Client.ONCE_PER ? RunTable.promise(cell) : FailureTable.promise(cell, client);

@@ -81,10 +81,16 @@ final class Deployment implements AutoCloseable {
         holderHost = nodes.addHost("holders", "10.77.0.20");
         successorHost = nodes.addHost("next", "10.77.0.21");
         proxyHost = nodes.addHost("proxy", PROXY_ADDRESS);
+        if (fault.target == Fault.Target.SHARED_HOST) {
+            // All other namespaces have the identity of this machine, so the holders count as the server's neighbours.
+            successorHost.changeBootId(folder);
+        }
         if (layout == Layout.THREE_NODES) {
             leader = nodes.leader();
             Fault.Target target = fault.target;
-            holderNode = target == Fault.Target.LEADER || target == Fault.Target.CLIENT_PORT
+            holderNode = target == Fault.Target.LEADER
+                            || target == Fault.Target.SHARED_HOST
+                            || target == Fault.Target.CLIENT_PORT
                     ? leader
                     : nodes.others(leader).get(0);
             // Successors stay clear of a firewall, because the server would take them for clients that were cut off.
@@ -124,7 +130,7 @@ final class Deployment implements AutoCloseable {
 
     /** Returns how many more elections the cluster has held than its fault needs. */
     int extraElections() {
-        int needed = fault.target == Fault.Target.LEADER ? 1 : 0;
+        int needed = fault.target == Fault.Target.LEADER || fault.target == Fault.Target.SHARED_HOST ? 1 : 0;
         return countsElections() ? Math.max(0, nodes.term(otherNodes.get(0)) - termBeforeFault - needed) : 0;
     }
 
@@ -155,6 +161,11 @@ final class Deployment implements AutoCloseable {
     /** Returns the disk of a cell whose disk fills up. */
     SmallDisk disk() {
         return disk.orElseThrow();
+    }
+
+    /** Makes the next start of the holders' node follow a reboot. */
+    void rebootHolderNode() throws IOException {
+        nodes.host(holderNode).changeBootId(folder);
     }
 
     /** Makes the next start as slow as the first one after a package upgrade. */

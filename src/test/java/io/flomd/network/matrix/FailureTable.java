@@ -81,6 +81,14 @@ final class FailureTable {
                         : leaseSurvives("A persistent server crashes and restarts.", client, SILENT_STOP, LOSS_GRACE);
             case RESTART, UPGRADE, REBOOT ->
                 Row.keeping("A persistent server is restarted, upgraded or rebooted.", "any");
+            case PATCH_DAY_JOBS_FIRST, PATCH_DAY_SERVER_FIRST, PATCH_DAY_TOGETHER ->
+                cell.strandsReleases()
+                        ? new Row(
+                                "A single server's host reboots, and its own jobs exit after the server.",
+                                "any",
+                                KEEPS,
+                                SESSION)
+                        : Row.keeping("A host reboots, and its jobs exit while a server still runs.", "any");
             case DISK_PAUSES ->
                 Row.keeping(
                         "The disk of a persistent server pauses for " + Outage.DISK_PAUSE.toSeconds() + " s.", "any");

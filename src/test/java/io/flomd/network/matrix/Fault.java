@@ -20,6 +20,9 @@ enum Fault {
     REBOOT(Target.PERSISTENT_SERVER),
     DISK_PAUSES(Target.PERSISTENT_SERVER),
     DISK_FILLS(Target.PERSISTENT_SERVER),
+    PATCH_DAY_JOBS_FIRST(Target.SHARED_HOST),
+    PATCH_DAY_SERVER_FIRST(Target.SHARED_HOST),
+    PATCH_DAY_TOGETHER(Target.SHARED_HOST),
     ROLLING_RESTART(Target.ALL_NODES),
     NODES_STOPPED_IN_TURN(Target.ALL_NODES),
     NODES_STOPPED_TOGETHER(Target.ALL_NODES),
@@ -54,6 +57,8 @@ enum Fault {
         PROXY,
         ONLY_SERVER,
         PERSISTENT_SERVER,
+        /** The host of the holders, on which the only server or the leader runs too. */
+        SHARED_HOST,
         FOLLOWER,
         LEADER,
         /** A port on which the leader serves its clients. */
@@ -73,10 +78,11 @@ enum Fault {
         return this == RESTART || this == UPGRADE || this == REBOOT;
     }
 
-    /** Whether no server can serve until {@link Outage#end} is called. */
+    /** Whether the holders' server cannot serve until {@link Outage#end} is called. */
     boolean isOutage() {
         return target == Target.ONLY_SERVER
                 || target == Target.PERSISTENT_SERVER
+                || target == Target.SHARED_HOST
                 || this == NODES_STOPPED_IN_TURN
                 || this == NODES_STOPPED_TOGETHER;
     }
@@ -98,7 +104,7 @@ enum Fault {
     List<Moment> moments() {
         if (target == Target.PERSISTENT_SERVER) {
             return List.of(Moment.HOLDING, Moment.STARTING, Moment.ENDING);
-        } else if (target == Target.ALL_NODES) {
+        } else if (target == Target.ALL_NODES || target == Target.SHARED_HOST) {
             return List.of(Moment.HOLDING);
         } else if (this == FIREWALL_CLUSTER_IN) {
             return List.of(Moment.HOLDING, Moment.STARTING, Moment.GRANT, Moment.RELEASE);
@@ -109,7 +115,7 @@ enum Fault {
     }
 
     /** Causes the fault. */
-    void strike(Deployment site, List<Job> holders) throws IOException {
+    void strike(Deployment site, List<Contest> contests) throws IOException {
         ClusterNodes nodes = site.nodes;
         String node = site.holderNode;
         switch (this) {
@@ -125,11 +131,28 @@ enum Fault {
                 site.holderHost.run(
                         "nft",
                         "add table ip fault; add chain ip fault out { type filter hook output priority 0; policy drop; }");
-            case REVOCATION -> site.revoke(holders.stream().map(Job::awaitToken).toList());
+            case REVOCATION ->
+                site.revoke(contests.stream()
+                        .map(Contest::holder)
+                        .map(Job::awaitToken)
+                        .toList());
             case PROXY_DIES -> site.replaceProxy();
             case REBOOT -> {
                 nodes.stop(node);
                 nodes.isolate(nodes.host(node));
+            }
+            case PATCH_DAY_JOBS_FIRST -> {
+                Contest.shutDownHolders(contests);
+                nodes.stop(node);
+            }
+            case PATCH_DAY_SERVER_FIRST -> {
+                nodes.stop(node);
+                Contest.shutDownHolders(contests);
+            }
+            case PATCH_DAY_TOGETHER -> {
+                nodes.host(node).signalAll("TERM");
+                Contest.shutDownHolders(contests);
+                nodes.awaitEnd(node);
             }
             case ROLLING_RESTART -> {
                 for (String name : nodes.names()) {

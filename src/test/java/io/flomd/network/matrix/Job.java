@@ -85,6 +85,11 @@ final class Job {
         }
     }
 
+    /** Sends TERM to the client. */
+    void terminate() {
+        process.process().toHandle().destroy();
+    }
+
     boolean hasStarted() {
         return file.toFile().length() > 0;
     }

@@ -65,6 +65,7 @@ final class Outage {
                 Pause.until(began + 2 * Timers.SESSION);
                 nodes.names().forEach(nodes::start);
             }
+            case PATCH_DAY_JOBS_FIRST, PATCH_DAY_SERVER_FIRST, PATCH_DAY_TOGETHER -> site.rebootHolderNode();
             case UPGRADE -> {
                 Pause.until(began + UNPACKING.toMillis());
                 site.removeClassArchive();

@@ -45,6 +45,13 @@ record RunJudge(Cell cell, Timeline timeline) {
         if (promise.mustSurvive()) {
             return succeeded && holder.exitedWith(0);
         }
+        if (cell.fault().target == Fault.Target.SHARED_HOST) {
+            // The run was interrupted. It may count as lost only if no server could take the report.
+            return !holder.exitedWith(0)
+                    && waiter.exitedWith(RUN_FAILED)
+                    && latecomer.exitedWith(RUN_FAILED)
+                    && (cell.strandsReleases() || !waiter.message().contains("lost"));
+        }
         boolean lost =
                 waiter.exitedWith(RUN_FAILED) && waiter.message().contains("lost") && latecomer.exitedWith(RUN_FAILED);
         boolean forgotten = Exemptions.losesTable(cell);

@@ -11,6 +11,8 @@ final class RunTable {
             case CLIENT_UNPLUGGED, CLIENT_MUTED -> new Promise(false, Timers.RUN_SILENT_STOP, Timers.RUN_LEASE, false);
             case CLIENT_FROZEN -> new Promise(false, Timers.KILL_AFTER, Timers.RUN_LEASE, true);
             case REVOCATION -> new Promise(false, Timers.KILL_AFTER, Timers.HANDOVER, true);
+            case PATCH_DAY_JOBS_FIRST, PATCH_DAY_SERVER_FIRST, PATCH_DAY_TOGETHER ->
+                new Promise(false, Timers.SESSION, cell.strandsReleases() ? Timers.RUN_LEASE : Timers.HANDOVER, false);
             default ->
                 Exemptions.losesTable(cell)
                         ? new Promise(false, Timers.RUN_SILENT_STOP, Timers.HANDOVER, true)

@@ -103,7 +103,7 @@ final class Trial {
         lineups.forEach(Lineup::beforeFault);
         Pause.until(System.currentTimeMillis() + random.nextInt(HANDOVER_WINDOW_MILLIS));
         struck = System.currentTimeMillis();
-        fault.strike(site, contests.stream().map(Contest::holder).toList());
+        fault.strike(site, contests);
         if (fault == Fault.DISK_FILLS) {
             // A full disk does no harm until a write fails.
             struck = System.currentTimeMillis();
