@@ -65,6 +65,7 @@ class HeldLock {
     this.#released = true;
     const request = this.#request;
     const loss = this.#lease.check(request);
+    if (loss) this.#lease.stopping--;
     if (this.#lease.awaitsRestart) {
       this.#lease.abandon(request.number);
       if (loss) throw loss;
@@ -86,7 +87,10 @@ class HeldLock {
           );
         return undefined;
       })
-      .finally(() => this.#lease.releasing--);
+      .finally(() => {
+        this.#lease.releasing--;
+        this.#lease.ensureDelivery();
+      });
     if (loss) throw loss;
     if (typeof answer?.lost === 'string') throw request.lostError(answer.lost, answer.lost);
     // After a failure, the request that the server has forgotten may have ended through this very release.

@@ -24,8 +24,8 @@ const IDLE_MS = 10_000;
 const BACKGROUND = { background: true };
 
 /**
- * Watches the clocks, renews the lease and reads its events, until the lease is idle. The stream brings the promise of
- * a stopping server. Otherwise it only saves time, because each renewal compares the requests with the server's.
+ * Watches the clocks, renews the lease and reads its events, until it is idle or given up. The stream brings the promise
+ * of a stopping server. Otherwise it only saves time, because each renewal compares the requests with the server's.
  */
 class Keeper {
   #lease;
@@ -77,7 +77,6 @@ class Keeper {
     for (const claim of lease.held.values()) {
       if (!lease.check(claim)) delayMs = Math.min(delayMs, claim.hold.remainingMs, lease.validity.end.remainingMs);
     }
-    for (const claim of lease.stopping.values()) if (claim.hold.passed) lease.abandon(claim.number);
     if (this.#isIdle()) return this.#stop();
     this.#nextTick = new Deadline(Infinity);
     this.tickWithin(delayMs);
@@ -98,17 +97,18 @@ class Keeper {
   }
 
   #isIdle() {
-    const { held, waiting, orphans, validity, lastNumber, isOver } = this.#lease;
+    const { held, waiting, orphans, validity, lastNumber, isOver, isGivenUp } = this.#lease;
     if (this.#lastNumber !== lastNumber) this.#idleEnd = new Deadline(IDLE_MS);
     this.#lastNumber = lastNumber;
     const isNeeded = held.size + waiting.size + this.#lease.releasing > 0 || (orphans.size > 0 && !validity.end.passed);
-    return isOver || (!isNeeded && this.#idleEnd.passed);
+    return isOver || isGivenUp || (!isNeeded && this.#idleEnd.passed);
   }
 
   #stop() {
     this.#lease.courier?.close();
     this.#lease.keeper = this.#lease.courier = undefined;
     this.stream.close();
+    this.#lease.ensureDelivery();
   }
 
   async #renewInWorker() {
@@ -130,7 +130,7 @@ class Keeper {
         this.#renewal = new Deadline(lease.ttlMs / 3);
         if (lease.held.size + lease.waiting.size > 0 || this.#resumption) await this.#renew();
       }
-      await lease.releaseOrphans(BACKGROUND);
+      await lease.deliver(BACKGROUND);
       lease.lastFailure = undefined;
     } catch (error) {
       lease.lastFailure = String(error);
@@ -197,7 +197,7 @@ class Keeper {
       while (!pause.passed && transport.recovered === recovered)
         await sleep(Math.max(Math.min(pause.remainingMs, TICK_MS), 1), undefined, { ref: false });
       if (transport.recovered !== recovered) failures = 0;
-    } while (lease.keeper === this);
+    } while (lease.keeper === this && !lease.isGivenUp);
   }
 
   /**

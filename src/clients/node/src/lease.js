@@ -8,13 +8,14 @@ const { Validity } = require('./validity.js');
 /**
  * @import { Courier } from './courier.js'
  * @import { Keeper } from './keeper.js'
+ * @import { Releaser } from './releaser.js'
  * @import { SendOptions, Transport } from './transport.js'
  */
 
 /** The state of one request, from its registration until its release. */
 class Claim {
   number = 0;
-  /** When the lock expires. After a loss, when it is released even if its holder never does that. */
+  /** When the lock expires. */
   hold = new Deadline(Infinity);
   controller = new AbortController();
   /** @type {LockLostError | undefined} */
@@ -39,16 +40,22 @@ class Claim {
   }
 }
 
-/** The client's view of its lease, and of the requests in it. */
+/**
+ * The client's view of its lease, and of the requests in it.
+ *
+ * A lease is given up when a lock is lost for lack of a renewal. From then on it carries only releases, and it is ended
+ * when the application has released all its locks.
+ */
 class Lease {
   secret = randomUUID();
   #validity;
+  #releaser;
   /** @type {Map<number, Claim>} */
   waiting = new Map();
   /** @type {Map<number, Claim>} */
   held = new Map();
-  /** @type {Map<number, Claim>} lost locks that their holders have not released yet */
-  stopping = new Map();
+  /** The number of lost locks that their holders have not released yet. */
+  stopping = 0;
   /** @type {Set<number>} finished requests whose release no server has confirmed */
   orphans = new Set();
   /** @type {Keeper | undefined} absent while the lease is idle */
@@ -64,12 +71,15 @@ class Lease {
   lastNumber = 0;
   attachments = 0;
   isOver = false;
+  isGivenUp = false;
 
   /**
    * @param {Transport} transport
    * @param {number} ttlMs
+   * @param {Releaser} releaser
    */
-  constructor(transport, ttlMs) {
+  constructor(transport, ttlMs, releaser) {
+    this.#releaser = releaser;
     this.transport = transport;
     this.ttlMs = ttlMs;
     this.#validity = new Validity(ttlMs);
@@ -82,13 +92,14 @@ class Lease {
   }
 
   get isUsable() {
+    if (this.isOver || this.isGivenUp) return false;
     // A lease with orphans is tried again, because a server that was paused may still hold their locks.
-    return !this.isOver && (this.keeper !== undefined || this.orphans.size > 0 || !this.validity.end.passed);
+    return this.keeper !== undefined || this.orphans.size > 0 || !this.validity.end.passed;
   }
 
   /** Whether the server has announced its stop, and no other one answers. */
   get awaitsRestart() {
-    return this.lastFailure !== undefined && this.#validity.isPromised;
+    return this.lastFailure !== undefined && this.#validity.isPromised && !this.isGivenUp;
   }
 
   /**
@@ -98,6 +109,8 @@ class Lease {
    * @param {SendOptions} [options]
    */
   async send(method, path, parameters, options) {
+    if (this.isGivenUp && method !== 'DELETE')
+      throw new LockLostError('the lease was not renewed in time', { reason: 'lease-over' });
     const sent = new Deadline(0);
     try {
       const answer = await this.transport.send(method, path, this.secret, parameters, options);
@@ -109,27 +122,49 @@ class Lease {
     }
   }
 
-  /** @param {SendOptions} options */
-  async releaseOrphans(options) {
+  get #mayEnd() {
+    return this.isGivenUp && !this.isOver && this.held.size + this.stopping + this.releasing === 0;
+  }
+
+  /** Whether there is something to deliver that no keeper will send. */
+  get needsReleaser() {
+    return this.#mayEnd || (this.orphans.size > 0 && !this.isOver && (this.isGivenUp || !this.keeper));
+  }
+
+  ensureDelivery() {
+    if (this.needsReleaser) this.#releaser.add(this);
+  }
+
+  /**
+   * Sends the releases that no server has confirmed.
+   *
+   * @param {SendOptions} options
+   */
+  async deliver(options) {
+    if (this.#mayEnd) {
+      await this.send('DELETE', '', undefined, options);
+      this.end(undefined);
+    }
     for (const number of [...this.orphans]) {
-      if (this.orphans.has(number)) await this.send('DELETE', `/locks/${number}`, undefined, options);
+      if (this.orphans.has(number) && !this.isOver) await this.send('DELETE', `/locks/${number}`, undefined, options);
       this.orphans.delete(number);
     }
   }
 
   /** @param {number} number */
   remove(number) {
-    for (const claims of [this.waiting, this.held, this.stopping]) claims.delete(number);
+    for (const claims of [this.waiting, this.held]) claims.delete(number);
   }
 
   /**
-   * Leaves the release to the renewer.
+   * Has the release delivered in the background.
    *
    * @param {number} number
    */
   abandon(number) {
     this.remove(number);
     this.orphans.add(number);
+    this.ensureDelivery();
   }
 
   /**
@@ -142,11 +177,20 @@ class Lease {
     if (this.validity.end.passed) this.keeper?.stream.catchUp();
     if (claim.hold.passed) {
       this.lose(claim.number, 'expired', 'its hold time has expired');
-    } else if (this.validity.end.passed) {
-      const cause = this.lastFailure ?? 'the event loop may have been blocked, or the process suspended';
-      this.lose(claim.number, 'not-renewed', `its lease was not renewed in time (${cause})`);
+    } else if (this.held.has(claim.number) && (this.isGivenUp || this.validity.end.passed)) {
+      this.#giveUp();
     }
     return claim.loss;
+  }
+
+  /** Reports all locks as lost. The waiters leave their queues, and ask again with a new lease. */
+  #giveUp() {
+    const cause = this.lastFailure ?? 'the event loop may have been blocked, or the process suspended';
+    this.isGivenUp = true;
+    for (const number of this.waiting.keys()) this.orphans.add(number);
+    for (const number of [...this.waiting.keys(), ...this.held.keys()])
+      this.lose(number, 'not-renewed', `its lease was not renewed in time (${cause})`);
+    this.ensureDelivery();
   }
 
   /**
@@ -164,8 +208,7 @@ class Lease {
     const claim = this.held.get(number);
     if (!claim) return;
     this.held.delete(number);
-    this.stopping.set(number, claim);
-    claim.hold = new Deadline(this.ttlMs);
+    this.stopping++;
     claim.loss = claim.lostError(reason, explanation, detail);
     claim.controller.abort(claim.loss);
   }

@@ -21,6 +21,7 @@ class MemoryTransport extends Transport {
   /** @type {Map<number | string, Entry>} the client's requests by their numbers, and other locks by their names */
   #entries = new Map();
   #lastToken = 0;
+  #secret = '';
   #client;
   #wake;
 
@@ -40,10 +41,17 @@ class MemoryTransport extends Transport {
   }
 
   /** @type {Transport['send']} */
-  async send(method, path, _secret, parameters) {
+  async send(method, path, secret, parameters) {
     const given = /** @type {Given} */ (parameters);
     this.#advance();
     if (path === '/holder') return { holder: this.#holder(this.#entryOf(given)) };
+    if (method !== 'POST' && secret !== this.#secret)
+      throw errorOf({ type: 'lease-over', detail: 'the lease has expired' });
+    if (!path && method !== 'PUT') {
+      // The table has one lease, so a new one makes the previous one expire.
+      this.#secret = secret;
+      for (const number of this.#numbers(() => true)) this.#entries.delete(number);
+    }
     if (!path) return { held: this.#numbers(({ token }) => token > 0), waiting: this.#numbers(({ token }) => !token) };
     const number = Number(path.split('/').at(-1));
     if (method === 'PUT') return this.#acquire(number, given);

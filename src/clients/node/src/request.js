@@ -128,8 +128,11 @@ class Request extends Claim {
       if (registered.isNew) this.#noteAnswer();
     }
     const lease = this.#lease;
-    if (this.#releasesOrphans) await lease.releaseOrphans({ signal, since });
-    this.#followsOrphans = lease.orphans.size > 0;
+    if (this.#releasesOrphans) {
+      await lease.deliver({ signal, since });
+      await this.service.releaser.deliver({ signal, since });
+    }
+    this.#followsOrphans = lease.orphans.size > 0 || this.service.releaser.hasWork;
     // Each repetition restarts the hold time, so it counts from this moment.
     this.hold = this.holdDeadline(this.terms.holdMs);
     this.isOvertaken = false;

@@ -3,6 +3,7 @@
 const { FlomdError } = require('./errors.js');
 const { Keeper } = require('./keeper.js');
 const { Lease } = require('./lease.js');
+const { Releaser } = require('./releaser.js');
 const { duration } = require('./time.js');
 
 /**
@@ -10,7 +11,7 @@ const { duration } = require('./time.js');
  * @import { SendOptions, Transport } from './transport.js'
  */
 
-/** What the locks of one client share. It owns the lease, and replaces it when it has ended. */
+/** What the locks of one client share. It owns the lease, and replaces it when it has ended or was given up. */
 class Service {
   /** @type {Lease | undefined} */
   #lease;
@@ -20,6 +21,7 @@ class Service {
   #probing;
   /** @type {Map<string, Promise<unknown>>} */
   #turns = new Map();
+  releaser = new Releaser();
   #name;
   #attaches;
 
@@ -58,7 +60,9 @@ class Service {
   /** @param {number} since */
   async #open(since) {
     try {
-      return (this.#lease = await this.#newLease({ since }));
+      this.#lease = await this.#newLease({ since });
+      this.releaser.wake();
+      return this.#lease;
     } finally {
       this.#opening = undefined;
     }
@@ -66,7 +70,7 @@ class Service {
 
   /** @param {SendOptions} options */
   async #newLease(options) {
-    const lease = new Lease(this.transport, this.ttlMs);
+    const lease = new Lease(this.transport, this.ttlMs, this.releaser);
     await lease.send('POST', '', { ttl: duration(this.ttlMs), name: this.#name }, options);
     return lease;
   }

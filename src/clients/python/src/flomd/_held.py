@@ -159,6 +159,7 @@ class HeldLock:
                 log.warning("the lock %s could not be released, and stays taken for now: %s", request.label, error)
         finally:
             self._lease.releasing.discard(request.number)
+            self._lease.ensure_delivery()
         if request.loss:
             raise request.loss
         if "lost" in answer:

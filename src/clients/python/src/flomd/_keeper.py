@@ -28,7 +28,7 @@ YIELD_TIME = 0.005
 
 
 class Keeper:
-    """Watches the clocks, renews the lease and reads its events, with one thread each, until the lease is idle.
+    """Watches the clocks, renews the lease and reads its events, with one thread each, until it is idle or given up.
 
     All threads start before a lock is requested, and survive any error. The stream brings the promise of a stopping
     server. Otherwise it only saves time, because each renewal compares the client's requests with the server's.
@@ -83,6 +83,7 @@ class Keeper:
         self._lease.keeper = None
         self._is_stopped = True
         self._renew_now.set()
+        self._lease.ensure_delivery()
 
     def _repeat(self, step: Callable[[], None]) -> None:
         while self._is_running():
@@ -103,9 +104,6 @@ class Keeper:
             pause = min(pause, claim.hold.remaining(), lease.validity.end.remaining())
         while lease.unreported:
             _report(lease.unreported.pop(0))
-        for claim in list(lease.stopping.values()):
-            if claim.hold.passed():
-                lease.abandon(claim.number)
         self._poll_without_stream()
         self._stop_if_idle()
         self._starved = Deadline(max(pause, 0) + STARVED_TIME)
@@ -130,21 +128,22 @@ class Keeper:
             is_needed = (
                 lease.held or lease.waiting or lease.releasing or (lease.orphans and not lease.validity.end.passed())
             )
-            if not lease.unreported and (lease.is_over or (not is_needed and self._idle_end.passed())):
+            has_ended = lease.is_over or (lease.is_given_up and not lease.held)
+            if not lease.unreported and (has_ended or (not is_needed and self._idle_end.passed())):
                 self._stop()
 
     def _renew_if_due(self) -> None:
         lease = self._lease
         if self._renew_now.take(min(self._renewal.remaining(), MAX_CHECK_INTERVAL)):
             self._renewal = Deadline(0)
-        if not self._is_running() or (lease.last_failure and not self._renewal.passed()):
+        if not self._is_running() or lease.is_given_up or (lease.last_failure and not self._renewal.passed()):
             return
         try:
             if self._renewal.passed():
                 self._renewal = Deadline(lease.ttl / 3)
                 if lease.held or lease.waiting or self._resumption:
                     self._renew()
-            lease.release_orphans()
+            lease.deliver()
         except Exception as error:
             if lease.last_failure is None:
                 log.info("the lease was not renewed: %s", error)
@@ -182,6 +181,10 @@ class Keeper:
 
     def _listen(self) -> None:
         lease = self._lease
+        if lease.is_given_up:
+            # Opening a stream would renew the lease. The watcher is about to stop this thread.
+            time.sleep(RETRY_INTERVAL)
+            return
         lease.attachments += 1
         attachment = lease.attachments if self._attaches else None
         heard, recovered = lease.validity.heard, lease.transport.recovered

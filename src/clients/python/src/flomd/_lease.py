@@ -16,6 +16,8 @@ from ._support import Deadline, Signal, duration
 from ._validity import Validity
 
 NEVER = Deadline(math.inf)
+# Some programs never release a lock whose hold time has expired, so only this many lost locks are remembered.
+MAX_STOPPING = 1000
 
 
 class Claim:
@@ -24,7 +26,7 @@ class Claim:
     Attributes:
         wake: Makes a waiting caller repeat its request. It must not block.
         interrupt: Stops the holder after a loss. It must not block.
-        hold: When the lock expires. After a loss, when it is released even if its holder never does that.
+        hold: When the lock expires.
     """
 
     def __init__(self, label: str, on_lost: Callable[[LockLostError], object] | None) -> None:
@@ -63,6 +65,9 @@ class Renewer(Protocol):
 class Lease:
     """A lease on the server. Thread-safe.
 
+    A lease is given up when a lock is lost for lack of a renewal. From then on it carries only releases, and it is
+    ended when the application has released all its locks.
+
     Attributes:
         stopping: Lost locks that their holders have not released yet.
         releasing: Numbers of the locks whose release is under way.
@@ -74,8 +79,9 @@ class Lease:
         max_wait: None if the server supports unlimited waits and owners, which flomd 1.0.0 does not.
     """
 
-    def __init__(self, transport: Transport, ttl: float) -> None:
+    def __init__(self, transport: Transport, ttl: float, to_releaser: Callable[[Lease], None]) -> None:
         self.transport = transport
+        self._to_releaser = to_releaser
         self.ttl = ttl
         self.secret = secrets.token_urlsafe(24)
         self.validity = Validity(ttl)
@@ -90,7 +96,7 @@ class Lease:
         self.last_number = self.attachments = self.notices = self.abandoned = 0
         self.last_failure: BaseException | None = None
         self.max_wait: float | None = None
-        self.is_over = False
+        self.is_over = self.is_given_up = self._has_forgotten_holders = False
         # Reentrant, because a signal handler or a finalizer may release a lock.
         self.mutex = threading.RLock()
 
@@ -103,6 +109,8 @@ class Lease:
         deadline: Deadline | None = None,
     ) -> Json:
         """Send a request. Its success proves that the lease was renewed, at the earliest when it was sent."""
+        if self.is_given_up and method != "DELETE":
+            raise LockLostError("the lease was not renewed in time", {"reason": "lease-over"})
         sent = Deadline(0)
         promise = self.validity.given_up if (method, path) == ("PUT", "") else None
         try:
@@ -114,15 +122,33 @@ class Lease:
         self.validity.renew(sent)
         return answer
 
-    def release_orphans(self, since: float | None = None) -> None:
+    def deliver(self, since: float | None = None) -> None:
+        """Send the releases that no server has confirmed."""
+        if self._may_end():
+            self.send("DELETE", "", None, since)
+            self.end(None)
         for number in list(self.orphans):
-            if number in self.orphans:
+            if number in self.orphans and not self.is_over:
                 self.send("DELETE", f"/locks/{number}", None, since)
                 self.orphans.discard(number)
 
+    def _may_end(self) -> bool:
+        # A lock enters each of these states before it leaves the previous one, so this order needs no mutex.
+        return self.is_given_up and not (
+            self.held or self.stopping or self.releasing or self._has_forgotten_holders or self.is_over
+        )
+
+    def needs_releaser(self) -> bool:
+        """Return whether there is something to deliver that no keeper will send."""
+        return self._may_end() or (bool(self.orphans) and not self.is_over and (self.is_given_up or not self.keeper))
+
+    def ensure_delivery(self) -> None:
+        if self.needs_releaser():
+            self._to_releaser(self)
+
     def awaits_restart(self) -> bool:
         """Return whether the server has announced its stop, and no other one answers."""
-        return self.last_failure is not None and self.validity.is_promised()
+        return self.last_failure is not None and self.validity.is_promised() and not self.is_given_up
 
     def wait_parameters(self, wait: float, owner: str) -> Json:
         if self.max_wait is None:
@@ -131,7 +157,9 @@ class Lease:
 
     def is_usable(self) -> bool:
         """A lease with orphans is tried again, because a server that was paused may still hold their locks."""
-        return not self.is_over and (self.keeper is not None or bool(self.orphans) or not self.validity.end.passed())
+        if self.is_over or self.is_given_up:
+            return False
+        return self.keeper is not None or bool(self.orphans) or not self.validity.end.passed()
 
     def add(self, claim: Claim) -> bool:
         """Register a new request. Return whether the lease has a keeper."""
@@ -144,7 +172,7 @@ class Lease:
     def grant(self, claim: Claim, notices: int) -> bool:
         """Accept a grant, unless a notice of a loss may have overtaken it, or it is too old to be renewed in time."""
         with self.mutex:
-            if notices != self.notices or self.validity.end.remaining() <= self.ttl / 3:
+            if self.is_given_up or notices != self.notices or self.validity.end.remaining() <= self.ttl / 3:
                 return False
             if self.waiting.pop(claim.number, None):
                 self.held[claim.number] = claim
@@ -158,25 +186,36 @@ class Lease:
                 claims.pop(number, None)
 
     def abandon(self, number: int) -> None:
-        """Leave the release to the renewer."""
+        """Leave the release to a background thread."""
         self.orphans.add(number)
         self.abandoned += 1
         self.remove(number)
         self.releasing.discard(number)
+        self.ensure_delivery()
 
     def abandon_interrupted(self) -> None:
         """Give up the locks whose with statements have ended without a release."""
-        for claim in list(self.held.values()):
-            if claim.statement() is None and claim.number in self.held:
-                self.abandon(claim.number)
+        for claims in (self.held, self.stopping):
+            for claim in list(claims.values()):
+                if claim.statement() is None and claim.number in claims:
+                    self.abandon(claim.number)
 
     def check(self, claim: Claim) -> None:
         """Read the clocks, and record the loss if the lock may have expired."""
         if claim.hold is not NEVER and claim.hold.passed():
             self.lose(claim.number, "expired", "its hold time has expired")
-        elif self._has_expired():
-            cause = self.last_failure or "the process may have been suspended"
-            self.lose(claim.number, "not-renewed", f"its lease was not renewed in time ({cause})")
+        elif claim.number in self.held and (self.is_given_up or self._has_expired()):
+            self._give_up()
+
+    def _give_up(self) -> None:
+        """Report all locks as lost. The waiters leave their queues, and ask again with a new lease."""
+        cause = self.last_failure or "the process may have been suspended"
+        with self.mutex:
+            self.is_given_up = True
+            self.orphans.update(self.waiting)
+            for number in [*self.waiting, *self.held]:
+                self.lose(number, "not-renewed", f"its lease was not renewed in time ({cause})")
+            self.ensure_delivery()
 
     def _has_expired(self) -> bool:
         if not self.validity.end.passed():
@@ -195,7 +234,9 @@ class Lease:
             if claim is None:
                 return
             claim.loss = claim.lost_error(reason, explanation, detail)
-            claim.hold = Deadline(self.ttl)
+            if len(self.stopping) >= MAX_STOPPING:
+                self._has_forgotten_holders = True
+                del self.stopping[next(iter(self.stopping))]
             self.stopping[number] = claim
             self.unreported.append(claim)
             self.held.pop(number, None)

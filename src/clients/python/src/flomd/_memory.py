@@ -42,7 +42,7 @@ class MemoryTransport(Transport):
         self._wake = wake
         self._entries: dict[int | str, _Entry] = {}
         self._mutex = threading.RLock()
-        self._client = ""
+        self._client = self._secret = ""
         self._last_token = 0
 
     def headers(self, secret: str, promise: int | None) -> str:
@@ -59,6 +59,12 @@ class MemoryTransport(Transport):
             self._advance()
             if path == "/holder":
                 return {"holder": self._holder(self._entry_of(given))}
+            if method != "POST" and secret != self._secret:
+                raise error_of({"type": "lease-over", "detail": "the lease has expired"})
+            if not path and method != "PUT":
+                # The table has one lease, so a new one makes the previous one expire.
+                self._secret = secret
+                self._entries = {key: entry for key, entry in self._entries.items() if isinstance(key, str)}
             if not path:
                 self._client = given.get("name", self._client)
                 held = [key for key, entry in self._entries.items() if entry.token]

@@ -129,7 +129,7 @@ class Request(Claim):
         return NEVER if hold == math.inf else Deadline(hold - min(hold, self.service.ttl) * SAFETY_MARGIN)
 
     def abandon(self) -> None:
-        """Leave the release to the renewer."""
+        """Leave the release to a background thread."""
         if lease := self.lease:
             lease.abandon(self.number)
             self.lease = None
@@ -186,9 +186,10 @@ class Request(Claim):
 
     def _ask(self, lease: Lease, since: float) -> float | None:
         if self._releases_orphans:
-            lease.release_orphans(since)
+            lease.deliver(since)
+            self.service.releaser.deliver(since)
         abandoned = lease.abandoned
-        self._abandoned_before = None if lease.orphans else abandoned
+        self._abandoned_before = None if lease.orphans or self.service.releaser.has_work() else abandoned
         terms, notices = self.terms, lease.notices
         wait = min(terms.wait, max(self._wait_end.remaining(), 0.001))
         # Each repetition restarts the hold time, so it counts from this moment.

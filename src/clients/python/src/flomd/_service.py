@@ -14,11 +14,12 @@ from ._http import MAX_DISTANT_CONNECTIONS, Transport
 from ._keeper import Keeper
 from ._lanes import Lanes
 from ._lease import Claim, Lease
+from ._releaser import Releaser
 from ._support import duration
 
 
 class Service:
-    """Owns the client's lease, and replaces it when it has ended. Thread-safe.
+    """Owns the client's lease, and replaces it when it has ended or was given up. Thread-safe.
 
     Attributes:
         entry_lanes: Send the first attempts of tasks. Each name has one lane, which keeps the order of calls.
@@ -36,6 +37,7 @@ class Service:
         self.entry_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 2)
         self.later_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 3)
         self.probe_lanes = Lanes(lambda: 1)
+        self.releaser = Releaser(transport)
         self._name = name
         self._attaches = attaches
         self.lease: Lease | None = None
@@ -62,12 +64,13 @@ class Service:
             lease = before = self.lease
             if lease is None or not lease.is_usable():
                 lease = self.lease = self._open(since)
+                self.releaser.wake()
             if not lease.add(claim):
                 Keeper(lease, self._attaches).start()
             return lease is not before
 
     def _open(self, since: float | None) -> Lease:
-        lease = Lease(self.transport, self.ttl)
+        lease = Lease(self.transport, self.ttl, self.releaser.add)
         lease.send("POST", "", {"ttl": duration(self.ttl), "name": self._name or _describe_process()}, since)
         return lease
 
