@@ -5,7 +5,7 @@
 #   check.sh lint          installs the tools in target/clients, and runs ruff, mypy, Prettier, ESLint, tsc and api
 #   check.sh api [ARGS]    compares the public interfaces with those of the releases; --record COMMIT adds a release
 #   check.sh format        formats the sources
-#   check.sh test [ARGS]   runs the scenarios against target/flomd.jar; --help lists the arguments
+#   check.sh test [ARGS]   runs the scenarios with the jars in target; --help lists the arguments
 #   check.sh released [ARGS]  runs the tests of earlier releases against all libraries, also those for Java
 #
 # The scenarios use the interpreter in $PYTHON, by default python3.

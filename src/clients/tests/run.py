@@ -15,6 +15,7 @@ import scenarios_of_languages
 import scenarios_of_leases
 import scenarios_of_outages
 import scenarios_of_packages
+import scenarios_of_releases
 import scenarios_of_restarts
 import scenarios_of_workers
 from service import PROJECT, Service
@@ -22,6 +23,7 @@ from stage import SCENARIOS, Scenario, Stage
 
 # Importing these modules has added their scenarios to the list.
 MODULES = (
+    scenarios_of_releases,
     scenarios_of_restarts,
     scenarios_of_leases,
     scenarios_of_outages,
@@ -67,12 +69,14 @@ def main() -> int:
                     return False
             return True
 
+        # The scenarios for all clients restart a server and take longest, so they start first.
+        ordered = sorted(SCENARIOS, key=lambda scenario: "all" not in scenario.clients)
         runs = []
         for alone in (False, True):
             with ThreadPoolExecutor(1 if alone else CONCURRENCY) as executor:
                 runs += [
                     executor.submit(passes, title, scenario, client)
-                    for scenario in SCENARIOS
+                    for scenario in ordered
                     for client in scenario.clients
                     if scenario.alone == alone
                     if arguments.pattern in (title := f"{client}:{scenario.run.__name__}")

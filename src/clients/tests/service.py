@@ -67,9 +67,9 @@ class Service:
         ]
         self.start()
 
-    def start(self) -> None:
+    def start(self, *options: str) -> None:
         with self._log.open("a") as log:
-            self._process = subprocess.Popen(self._command, cwd=self._folder, stdout=log, stderr=log)
+            self._process = subprocess.Popen([*self._command, *options], cwd=self._folder, stdout=log, stderr=log)
 
     def stop(self) -> None:
         self._process.terminate()

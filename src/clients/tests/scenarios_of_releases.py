@@ -1,0 +1,190 @@
+"""Runs the table in release_cases.py, and tests the parts of its rule that only a proxy can observe."""
+
+from __future__ import annotations
+
+import time
+import traceback
+from concurrent.futures import ThreadPoolExecutor
+
+from applications import SCRIPTS, Application
+from proxy import Delay, drop_request
+from release_cases import CASES, SLACK, Moment, Steps
+from service import PROJECT, TIMEOUT, Rival, eventually
+from stage import PROGRAMS, Stage, scenario
+from workers import JAVA
+
+# The shortest grace time that a server accepts.
+GRACE = 60
+# Long enough for several attempts in the background.
+SETTLING_TIME = 3
+# A clock that skips this time makes a client give up its lease, which the server still has.
+TTL_MS = 30_000
+MAX_LEASES = 16
+
+
+class Table:
+    """Advances all cases concurrently from one moment to the next. A case that fails does not stop the others."""
+
+    def __init__(self, rows: dict[str, Steps]) -> None:
+        self.failures: list[str] = []
+        self._rows = rows
+        self.awaited: dict[str, Moment | None] = dict.fromkeys(rows, Moment.START)
+
+    def reach(self, moment: Moment) -> None:
+        def advance(name: str) -> None:
+            try:
+                self.awaited[name] = next(self._rows[name], None)
+            except Exception:
+                self.awaited[name] = None
+                self.failures.append(f"{name} at {moment.name}: {traceback.format_exc()}")
+
+        with ThreadPoolExecutor(len(self._rows)) as executor:
+            executor.map(advance, [name for name, awaited in self.awaited.items() if awaited is moment])
+
+
+@scenario("all")
+def all_four_clients_pass_the_table_of_releases(stage: Stage) -> None:
+    # The first promise has the default grace time, so that even a slow start is a timely return.
+    service = stage.new_service(f"--flom.cluster.data-directory={stage.folder}/data")
+    library = str(PROJECT / "target/flomd-client.jar")
+    java = stage.run(*JAVA, "-cp", library, str(PROGRAMS / "Applications.java"), str(service.lock_port))
+
+    def start(client: str, title: str) -> Application:
+        program = stage.run(*SCRIPTS[client], FLOM_URL=service.url) if client in SCRIPTS else java
+        return Application(service, program, client, title)
+
+    rows = [(start(client, case.__name__), case) for case, clients in CASES for client in clients]
+    table = Table({app.name: case(app) for app, case in rows})
+
+    # A witness never releases its lock. While that is taken, no case can have passed because a session has expired.
+    witnesses = [start("python", f"witness-{outage}") for outage in ("short", "long")]
+
+    def stop(witness: Application) -> None:
+        time.sleep(SETTLING_TIME)
+        service.stop()
+        witness.close()
+
+    def restart() -> None:
+        service.start(f"--flom.cluster.restart-grace={GRACE}s")
+        service.await_ready()
+
+    def check(witness: Application) -> None:
+        if not witness.is_taken("a"):
+            table.failures.append(f"the session of {witness.name} expired before the cases had finished")
+
+    witnesses[0].take("a")
+    table.reach(Moment.START)
+    stop(witnesses[0])
+    table.reach(Moment.SHORT_OUTAGE)
+    restart()
+    witnesses[1].take("a")
+    table.reach(Moment.TIMELY_RETURN)
+    check(witnesses[0])
+
+    stop(witnesses[1])
+    promise_end = time.monotonic() + GRACE
+    table.reach(Moment.LONG_OUTAGE)
+    time.sleep(max(promise_end - time.monotonic(), 0))
+    table.reach(Moment.PROMISE_OVER)
+    restart()
+    table.reach(Moment.LATE_RETURN)
+    time.sleep(SETTLING_TIME)
+    table.reach(Moment.SETTLED)
+    check(witnesses[1])
+    assert not table.failures, "\n".join(table.failures)
+    assert not any(table.awaited.values()), table.awaited
+
+
+def application(stage: Stage, *arguments: str) -> Application:
+    program = stage.run(*SCRIPTS[stage.client], *arguments)
+    return Application(stage.service, program, stage.client, stage.name.partition(":")[2])
+
+
+def give_up(stage: Stage, app: Application, lock: str) -> None:
+    """Cut the client off, and let it lose the lock."""
+    stage.proxy.always = drop_request
+    app.do("skip", ms=TTL_MS)
+    app.await_state(lock, "lost")
+
+
+@scenario()
+def a_lease_that_was_given_up_is_neither_renewed_nor_released_by_a_timer(stage: Stage) -> None:
+    app = application(stage)
+    app.take("a")
+    give_up(stage, app, "a")
+    stage.proxy.always = None
+    app.take("b")
+    old, before = stage.proxy.seen[0].secret, len(stage.proxy.seen)
+    app.do("skip", ms=10 * TTL_MS)
+    time.sleep(SETTLING_TIME)
+    assert old not in [seen.secret for seen in stage.proxy.seen[before:]]
+    assert app.is_taken("a")
+
+
+@scenario()
+def a_waiter_leaves_a_lease_that_was_given_up(stage: Stage) -> None:
+    app = application(stage)
+    rival = Rival(stage.service, app.path("b"))
+    app.take("a")
+    app.do("request", "b")
+    eventually("a waiter", lambda: stage.service.waiters(app.path("b")))
+    give_up(stage, app, "a")
+    rival.release()
+    stage.proxy.always = None
+    app.await_state("b", "held")
+    assert app.session("b") != app.session("a")
+
+
+@scenario()
+def the_undelivered_release_of_a_lost_lock_does_not_make_it_busy(stage: Stage) -> None:
+    app = application(stage)
+    app.take("a")
+    give_up(stage, app, "a")
+    delay = Delay()
+    stage.proxy.once("end", delay.request)
+    app.release_lost("a")
+    assert delay.reached.wait(TIMEOUT)
+    stage.proxy.always = None
+    assert app.do("try", "a") == "done"
+
+
+@scenario()
+def a_delivery_that_hangs_does_not_keep_the_program_alive(stage: Stage) -> None:
+    app = application(stage)
+    app.take("a")
+    give_up(stage, app, "a")
+    app.release_lost("a")
+    delay = Delay()
+    stage.proxy.always = delay.request
+    assert delay.reached.wait(TIMEOUT)
+    assert app.close() < SLACK
+
+
+@scenario()
+def sixteen_old_leases_are_remembered_and_share_one_attempt_a_second(stage: Stage) -> None:
+    app, proxy = application(stage), stage.proxy
+    proxy.once("end", *[drop_request] * 10_000)
+    for lock in map(str, range(MAX_LEASES + 1)):
+        app.take(lock)
+        give_up(stage, app, lock)
+        app.release_lost(lock)
+        proxy.always = None
+    before, began = len(proxy.seen), time.monotonic()
+    eventually("further attempts", lambda: len(proxy.seen) >= before + 6)
+    assert time.monotonic() - began > 3
+    oldest, *others = dict.fromkeys(seen.secret for seen in proxy.seen if seen.operation == "acquire")
+    before = len(proxy.seen)
+    proxy.pending.clear()
+    eventually("the ends", lambda: {seen.secret for seen in proxy.seen[before:]} >= set(others))
+    assert oldest not in [seen.secret for seen in proxy.seen[before:]]
+
+
+@scenario()
+def the_fake_client_keeps_a_new_lock_apart_from_a_lease_that_was_given_up(stage: Stage) -> None:
+    app = application(stage, "fake")
+    app.take("a")
+    give_up(stage, app, "a")
+    app.take("b")
+    app.release_lost("a")
+    app.take("a")
+    assert app.do("try", "b") == "busy"
