@@ -149,12 +149,11 @@ def an_undelivered_release_delays_closing_only_briefly(app: Application) -> Step
     yield Moment.LONG_OUTAGE
     app.release("a")
     app.release("b")
-    assert app.close() < (CLOSE_TIME if app.is_java else 0) + SLACK
-    if app.is_java:
-        eventually("a warning", app.warnings)
-        yield Moment.SETTLED
-        (warning,) = app.warnings()
-        assert all(f"'{app.path(lock)}'" in warning for lock in "ab"), warning
+    assert CLOSE_TIME - 1 < app.close() < CLOSE_TIME + SLACK
+    eventually("a warning", app.warnings)
+    yield Moment.SETTLED
+    (warning,) = app.warnings()
+    assert all(app.path(lock) in warning for lock in "ab"), warning
 
 
 @case()

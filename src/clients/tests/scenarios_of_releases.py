@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from applications import SCRIPTS, Application
 from proxy import Delay, drop_request
-from release_cases import CASES, SLACK, Moment, Steps
+from release_cases import CASES, CLOSE_TIME, SLACK, Moment, Steps
 from service import PROJECT, TIMEOUT, Rival, eventually
 from stage import PROGRAMS, Stage, scenario
 from workers import JAVA
@@ -149,7 +149,7 @@ def the_undelivered_release_of_a_lost_lock_does_not_make_it_busy(stage: Stage) -
 
 
 @scenario()
-def a_delivery_that_hangs_does_not_keep_the_program_alive(stage: Stage) -> None:
+def a_delivery_that_hangs_delays_the_exit_only_briefly(stage: Stage) -> None:
     app = application(stage)
     app.take("a")
     give_up(stage, app, "a")
@@ -157,7 +157,20 @@ def a_delivery_that_hangs_does_not_keep_the_program_alive(stage: Stage) -> None:
     delay = Delay()
     stage.proxy.always = delay.request
     assert delay.reached.wait(TIMEOUT)
-    assert app.close() < SLACK
+    assert app.close() < CLOSE_TIME + SLACK
+
+
+@scenario()
+def a_program_that_exits_delivers_its_release_if_a_server_answers_soon(stage: Stage) -> None:
+    app = application(stage)
+    app.take("a")
+    give_up(stage, app, "a")
+    app.release_lost("a")
+    stage.proxy.once("end", drop_request)
+    stage.proxy.always = None
+    app.close()
+    assert not app.is_taken("a")
+    assert not app.warnings()
 
 
 @scenario()

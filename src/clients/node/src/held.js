@@ -2,6 +2,7 @@
 
 const { setTimeout: sleep } = require('./builtins.js').timersPromises;
 const { LockLostError, UnavailableError } = require('./errors.js');
+const { awaitAtExit } = require('./exit.js');
 const { Deadline, backoffMs, duration } = require('./time.js');
 
 /** @import { Grant, Request } from './request.js' */
@@ -67,6 +68,7 @@ class HeldLock {
     const loss = this.#lease.check(request);
     if (loss) this.#lease.stopping--;
     if (this.#lease.awaitsRestart) {
+      awaitAtExit(this.#lease, request.number, request.label);
       this.#lease.abandon(request.number);
       if (loss) throw loss;
       return;
@@ -85,6 +87,7 @@ class HeldLock {
             `the lock ${request.label} could not be released, and stays taken for now: ${error}`,
             'FlomdWarning',
           );
+        else awaitAtExit(this.#lease, request.number, request.label);
         return undefined;
       })
       .finally(() => {

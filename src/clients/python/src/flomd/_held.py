@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable
 
 from ._errors import LockLostError, UnavailableError
+from ._exit import await_at_exit
 from ._http import Json
 from ._request import Request
 from ._support import Deadline, duration, log, monotonic, pauses
@@ -131,6 +132,7 @@ class HeldLock:
             return False
         self._lease.check(self._request)
         if self._lease.awaits_restart():
+            await_at_exit(self._lease, self._request.number, self._request.label)
             self._request.abandon()
             if self._request.loss:
                 raise self._request.loss
@@ -157,6 +159,8 @@ class HeldLock:
                 raise
             if is_urgent():
                 log.warning("the lock %s could not be released, and stays taken for now: %s", request.label, error)
+            else:
+                await_at_exit(self._lease, request.number, request.label)
         finally:
             self._lease.releasing.discard(request.number)
             self._lease.ensure_delivery()
