@@ -150,7 +150,7 @@
       </manifest>
       <!-- Module and package descriptors matter only to programs that are compiled against the library. -->
       <fileset dir="${stage}/client" excludes="module-info.class,**/package-info.class"/>
-      <fileset dir="${classes}" includes="io/flomd/cli/**,io/flomd/flomconf/**,io/flomd/signal/**,git.properties" excludes="**/package-info.class"/>
+      <fileset dir="${classes}" includes="io/flomd/cli/**,io/flomd/flomconf/**,io/flomd/restart/**,io/flomd/signal/**,git.properties" excludes="**/package-info.class"/>
     </make.jar>
 
     <!-- These classes need Spring Boot 3, Testcontainers or Docker Compose, none of which may be on the class path of the service. -->

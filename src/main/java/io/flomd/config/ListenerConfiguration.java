@@ -7,6 +7,7 @@ import io.flomd.access.AccessRules;
 import io.flomd.access.AccessSubject;
 import io.flomd.access.IpNetwork;
 import io.flomd.client.MachineId;
+import io.flomd.config.settings.ClusterProperties;
 import io.flomd.config.settings.EffectiveLimits;
 import io.flomd.config.settings.FlomProperties;
 import io.flomd.config.settings.ServerProperties;
@@ -32,6 +33,7 @@ import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -160,14 +162,33 @@ class ListenerConfiguration {
         return new IdleShutdown(engine::isIdle, () -> drain.begin("it is idle (flom.daemon.lifespan)"), fatalErrors);
     }
 
+    @Bean
+    RestartAnnouncer restartAnnouncer(
+            FlomProperties.Daemon daemon,
+            FlomProperties.Discovery discovery,
+            ClusterProperties cluster,
+            LockEngine engine) {
+        return new RestartAnnouncer(
+                daemon, discovery.enabled(), engine.leasesOutliveServer() ? cluster.restartGrace() : Duration.ZERO);
+    }
+
     /**
      * Creates the drain. When draining ends, the application is closed on a new thread, because the calling thread may
      * belong to one of the components that are being stopped.
      */
     @Bean
-    Drain drain(FlomServer server, ServerProperties properties, Meters meters, ConfigurableApplicationContext context) {
+    Drain drain(
+            FlomServer server,
+            ServerProperties properties,
+            Meters meters,
+            RestartAnnouncer announcer,
+            ConfigurableApplicationContext context) {
         Drain drain = new Drain(
-                server, properties.drainTimeout(), meters, () -> new Thread(context::close, "flom-shutdown").start());
+                server,
+                properties.drainTimeout(),
+                meters,
+                () -> new Thread(context::close, "flom-shutdown").start(),
+                announcer::announce);
         meters.gauge(LockMeters.DRAINING, drain::seconds);
         return drain;
     }

@@ -53,7 +53,9 @@ public interface LeaseHandle extends AutoCloseable {
     /** See {@link io.flomd.table.model.LeaseCommand.Deliver}. */
     void deliver(long number, Delivery delivery);
 
-    /** Declares that the client understands the promise of a stopping server. Calls after one get no answer. */
+    /**
+     * Declares that the client understands the promise of a stopping server. Calls after its last one get no answer.
+     */
     void acceptPromises();
 
     Validity validity();

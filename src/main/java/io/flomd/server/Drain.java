@@ -17,7 +17,8 @@ import org.springframework.context.SmartLifecycle;
  * finish. When the last holder is done or the timeout expires, the application exits and logs the clients that it had
  * to disconnect. Clients of other cluster nodes are not affected.
  *
- * <p>After a signal, a persistent server then promises the remaining clients that they keep their locks (ADR-28).
+ * <p>After a signal, a persistent server promises its clients that they keep their locks (ADR-28). Leases get their
+ * promise before the drain. Connections get theirs afterwards, because it ends their service.
  *
  * <p>A drain starts in one of three ways: {@link #begin} on request of a client or operator, {@link #stop} when Spring
  * shuts down after a signal, or {@link #drainClients} when this node is to leave its cluster. They may overlap in any
@@ -49,6 +50,7 @@ public final class Drain implements SmartLifecycle {
     private final Duration timeout;
     private final Meters meters;
     private final Runnable shutdown;
+    private final Runnable announceRestart;
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private boolean begun;
@@ -63,16 +65,23 @@ public final class Drain implements SmartLifecycle {
 
     private volatile boolean running;
 
+    /** Creates the drain of a server that does not announce its restart on its host. */
+    public Drain(FlomServer server, Duration timeout, Meters meters, Runnable shutdown) {
+        this(server, timeout, meters, shutdown, () -> {});
+    }
+
     /**
      * @param timeout how long lock holders may take to finish. If it is 0, a drain started by a signal does not wait at
      *     all, and a drain started by {@link #begin} waits indefinitely
      * @param shutdown shuts the application down; must not block
+     * @param announceRestart runs before each round of promises, while the port is still bound
      */
-    public Drain(FlomServer server, Duration timeout, Meters meters, Runnable shutdown) {
+    public Drain(FlomServer server, Duration timeout, Meters meters, Runnable shutdown, Runnable announceRestart) {
         this.server = server;
         this.timeout = timeout;
         this.meters = meters;
         this.shutdown = shutdown;
+        this.announceRestart = announceRestart;
         meters.registerLimit(LIMIT);
     }
 
@@ -167,11 +176,17 @@ public final class Drain implements SmartLifecycle {
         if (isImmediate || clientsDisconnected || !server.isRunning()) {
             return;
         }
+        boolean isExpectedBack = !isRetired;
+        if (isExpectedBack && !timeout.isZero()) {
+            announceRestart.run();
+            server.conversations.engine().promiseLeases();
+        }
         beginOnce(SHUTTING_DOWN + "it was told to stop");
         long spentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
         await(answered, ANSWER_MILLIS);
         await(finished, Math.max(0, timeout.toMillis() - spentMillis));
-        if (!isRetired) {
+        if (isExpectedBack) {
+            announceRestart.run();
             promise();
         }
         logRemainingHolders();

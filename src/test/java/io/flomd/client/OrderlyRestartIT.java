@@ -6,13 +6,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.FlomApplication;
 import io.flomd.cli.CommandRun;
+import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockEngine;
 import io.flomd.network.Jvm;
 import io.flomd.network.PackagedService;
 import io.flomd.server.Drain;
 import io.flomd.table.LockTable;
 import io.flomd.table.WholeTable;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockView;
+import io.flomd.table.model.SessionInfo;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.ServerPlace;
 import io.flomd.tls.TestAuthority;
@@ -29,11 +33,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -247,6 +255,79 @@ class OrderlyRestartIT {
     private static void awaitLoss(List<HeldLock> locks) {
         await().atMost(LIMIT).until(() -> locks.stream().noneMatch(HeldLock::isHeld));
         assertThat(locks).allMatch(lock -> lock.loss().kind() == LockLoss.Kind.CLOSED_BY_SERVER);
+    }
+
+    @Test
+    void leaseKeepsItsPromiseThroughTheDrainAndIsStillServed() throws Exception {
+        options.add("--flom.server.drain-timeout=2m");
+        start("data");
+        LockEngine engine = engine();
+        HeldLock plain = client(port, false).acquire(LockRequest.of("/plain"));
+        Duration ttl = Duration.ofSeconds(6);
+        try (ServerPlace proxy = new ServerPlace(port);
+                FlomClient client =
+                        new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", proxy.port()))
+                                .lease(ttl)
+                                .build())) {
+            HeldLock kept = client.acquire(LockRequest.of("/kept"));
+            HeldLock released = client.acquire(LockRequest.of("/released"));
+            Future<?> stop = threads.submit(server::close);
+            // Each renewal brings a new promise.
+            for (int renewals = 0; renewals < 3; renewals++) {
+                long before = promises(engine).getOrDefault("/kept", 0L);
+                await().atMost(LIMIT).until(() -> promises(engine).getOrDefault("/kept", 0L) > before);
+            }
+            released.release();
+            await().atMost(LIMIT).until(() -> !promises(engine).containsKey("/released"));
+            assertThat(promises(engine)).containsEntry("/plain", 0L);
+
+            proxy.end();
+            await().during(ttl).atMost(LIMIT).until(kept::isHeld);
+            assertThat(stop).isNotDone();
+            plain.release();
+            get(stop);
+            start("data");
+            proxy.begin(port);
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(promises(engine())).containsEntry("/kept", 0L));
+            assertThat(kept.isHeld()).isTrue();
+        }
+    }
+
+    /** Returns the number of each holder's promise, by the name of its lock. */
+    private static Map<String, Long> promises(LockEngine engine) {
+        return engine.query(table -> WholeTable.view(table).resources().stream()
+                .flatMap(resource -> resource.holders().stream())
+                .collect(Collectors.toMap(one -> one.name().text(), one -> table.promiseTo(one.session()))));
+    }
+
+    /** The event streams of Python and Node are handles that send no command. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void silentHandlesGetPromiseDuringDrainOnlyAfterSignal(boolean isSignalled) throws Exception {
+        options.add("--flom.server.drain-timeout=2m");
+        start("data");
+        LockEngine engine = engine();
+        Drain drain = server.getBean(Drain.class);
+        HeldLock plain = client(port, false).acquire(LockRequest.of("/plain"));
+        LeaseKey key = new LeaseKey(1, 2);
+        List<Object> early = new CopyOnWriteArrayList<>();
+        List<Object> late = new CopyOnWriteArrayList<>();
+        LeaseHandle handle = Objects.requireNonNull(engine.leaseHandle(key, early::add));
+        handle.acceptPromises();
+        handle.open(new SessionInfo("", "", null, 0), Duration.ofMinutes(2));
+
+        threads.execute(isSignalled ? server::close : () -> drain.begin("a test"));
+        await().atMost(LIMIT).until(drain::isDraining);
+        get(engine.flush());
+        assertThat(early).filteredOn(LockEffect.Promised.class::isInstance).hasSize(isSignalled ? 1 : 0);
+        Objects.requireNonNull(engine.leaseHandle(key, late::add)).acceptPromises();
+        get(engine.flush());
+        assertThat(late).filteredOn(LockEffect.Promised.class::isInstance).hasSize(isSignalled ? 1 : 0);
+
+        plain.release();
+        await().atMost(LIMIT).until(() -> !server.isActive());
+        assertThat(engine.query(table -> table.promiseTo(key.session())) > 0).isEqualTo(isSignalled);
     }
 
     @Test

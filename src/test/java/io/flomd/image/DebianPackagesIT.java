@@ -87,7 +87,11 @@ class DebianPackagesIT {
         run(
                 "(flom --lease -r /job -- sh -c 'touch /tmp/working; while [ -e /tmp/working ]; do sleep 0.1; done'; echo exit $?) >/tmp/leased 2>&1 &"
                         + " until [ -e /tmp/working ]; do sleep 0.1; done");
-        run("systemctl restart flomd");
+        run("systemctl stop flomd");
+        assertThat(host.run("runuser -u nobody -- flom -d 5000 -o 0 -- true").output())
+                .as("other users see the note of the sandboxed server")
+                .contains("is restarting");
+        run("systemctl start flomd; while ls /var/lib/flomd-restart | grep -q .; do sleep 0.1; done");
         run("flom -r /kept --take=1h");
         makeNextVersion();
         run(INSTALL + "/srv/next.deb");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +36,7 @@ class SingleServerDisksIT {
 
     @BeforeEach
     void mountDisk() throws IOException {
-        SystemRequirements.requireNamespaces("ip", "sysctl", "mount", "tar");
+        SystemRequirements.requireNamespaces("ip", "sysctl", "mount", "tar", "flock");
         disk = Files.createDirectory(folder.resolve("disk"));
         Commands.run(List.of("mount", "-t", "tmpfs", "-o", "size=16m,noexec", "flomd-test", disk.toString()));
         namespaces = new NetworkNamespaces();
@@ -66,10 +67,42 @@ class SingleServerDisksIT {
         shell("rm disk/filler");
 
         BackupCommands manual = BackupCommands.ofManual();
-        shell(manual.backUp() + "rm -r disk/single/*" + manual.restore());
+        // No job is running, so the wait for promised holders is skipped.
+        shell("sleep() { :; }" + manual.backUp() + "rm -r disk/single/*" + manual.restore());
         try (RunningProcess server = launch()) {
             awaitStart(server);
             assertThat(shell(NUMBER + "; " + NIGHTLY)).isEqualTo("2");
+            assertThat(server.text()).contains("restored the backup");
+        }
+    }
+
+    /** The grace time and the manual's wait are both divided by five. */
+    @Test
+    @Tag("release")
+    void restoreOfManualOutwaitsHolderWithPromise() throws IOException {
+        BackupCommands manual = BackupCommands.ofManual();
+        try (RunningProcess server = launch()) {
+            awaitStart(server);
+            shell(NUMBER);
+        }
+        shell(manual.backUp());
+        // Only this server has the socket, so the holder cannot learn of its loss from the restored one.
+        try (RunningProcess server =
+                launch("flom.cluster.restart-grace=1m", "flom.daemon.socket-name=" + folder + "/socket")) {
+            awaitStart(server);
+            shell("flom -s socket -d 0 -r /job -- flock guard sh -c 'touch began; sleep 600' >holder 2>&1 &"
+                    + " until [ -e began ]; do sleep 0.1; done");
+            server.process().toHandle().destroy();
+            server.await("its promise", LIMIT, line -> line.contains("1 clients keep their locks"));
+            assertThat(server.awaitEnd(LIMIT)).isZero();
+        }
+        String probe = "sh -c 'flock -n guard echo alone || echo overlap'";
+        assertThat(shell(probe)).isEqualTo("overlap");
+        shell("sleep() { command sleep $(($1 / 5)); }" + manual.restore());
+        assertThat(shell(probe)).as("when the server starts").isEqualTo("alone");
+        try (RunningProcess server = launch()) {
+            awaitStart(server);
+            assertThat(shell("flom -a 127.0.0.1 -d 0 -r /job -o 0 -- " + probe)).isEqualTo("alone");
             assertThat(server.text()).contains("restored the backup");
         }
     }
@@ -81,9 +114,11 @@ class SingleServerDisksIT {
                 .endsWith("got it");
     }
 
-    private RunningProcess launch() {
-        return FlomdServer.launch(
-                host, PORT, "flom.cluster.data-directory=" + disk.resolve("single"), "flom.admin.token-directory=");
+    private RunningProcess launch(String... more) {
+        List<String> settings = new ArrayList<>(List.of(more));
+        settings.add("flom.cluster.data-directory=" + disk.resolve("single"));
+        settings.add("flom.admin.token-directory=");
+        return FlomdServer.launch(host, PORT, settings.toArray(String[]::new));
     }
 
     private static void awaitStart(RunningProcess server) {

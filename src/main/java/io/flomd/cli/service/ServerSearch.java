@@ -11,6 +11,7 @@ import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.client.ServerUnavailableException;
 import io.flomd.client.ServerWait;
+import io.flomd.restart.RestartNotes;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
 import java.time.Duration;
@@ -31,6 +32,10 @@ public final class ServerSearch {
     private final long startNanos = System.nanoTime();
     private boolean hasStartFailed;
     private boolean hasWaited;
+    /** Whether only the note of a restarting server prevented the latest start. Such a wait ends with the note. */
+    private boolean awaitsRestart;
+    /** Null until flom is about to start a server. */
+    private @Nullable RestartWait restart;
 
     /** @param contact null if the action acquires no lock */
     public ServerSearch(
@@ -167,12 +172,24 @@ public final class ServerSearch {
     }
 
     private void startServerOrThrow(FlomException missing) {
-        if (!mayStartServer(missing)) {
+        boolean mayStart = mayStartServer(missing);
+        awaitsRestart = mayStart && isServerRestarting();
+        if (!mayStart || awaitsRestart) {
             throw missing;
         }
         hasStartFailed = true;
         new ServerStarter(settings, context).start(client, missing);
         hasStartFailed = false;
+    }
+
+    private boolean isServerRestarting() {
+        if (restart == null) {
+            restart = new RestartWait(
+                    RestartNotes.ofHost(context.tempDirectory()),
+                    new ServerStarter(settings, context).places(),
+                    context.output());
+        }
+        return restart.isServerExpected(System.nanoTime());
     }
 
     /**
@@ -184,7 +201,7 @@ public final class ServerSearch {
     private boolean mayStartServer(FlomException why) {
         return settings.daemonLifespanMillis != 0
                 && !hasStartFailed
-                && !hasWaited
+                && (!hasWaited || awaitsRestart)
                 && settings.clientToken() == null
                 && (settings.serviceName == null || settings.multicastAddress == null)
                 && contact != null

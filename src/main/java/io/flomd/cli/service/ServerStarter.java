@@ -8,6 +8,7 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.ServerAddress;
 import io.flomd.client.ServerUnavailableException;
+import io.flomd.restart.Place;
 import io.flomd.wire.ReturnCode;
 import java.io.File;
 import java.io.IOException;
@@ -308,6 +309,23 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
             arguments.add("--flom.tls.check-peer-id=" + tls.checkPeerId());
         }
         return arguments;
+    }
+
+    /** Returns the places that the server would occupy, or none if the settings name other hosts. */
+    List<Place> places() {
+        List<Place> places = new ArrayList<>();
+        if (settings.socketName != null) {
+            places.add(Place.ofSocket(Path.of(settings.socketName)));
+        } else if (settings.unicastAddress != null) {
+            if (settings.unicastServer() instanceof ServerAddress.Cluster || !isLocalHost(settings.unicastAddress)) {
+                return List.of();
+            }
+            places.add(Place.ofPort(settings.unicastPort));
+        }
+        if (settings.multicastAddress != null) {
+            places.add(Place.ofGroup(settings.multicastAddress, settings.multicastPort));
+        }
+        return places;
     }
 
     /** Returns an id of the server to start. All flom commands that would start the same server get the same id. */

@@ -1,0 +1,91 @@
+package io.flomd.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.flomd.testing.SystemRequirements;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that another user's flom waits for a restarting server, but only in that server's network namespace. */
+@Tag("system")
+@Tag("release")
+class RestartNoteIT {
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    /** No flomd.jar lies beside the command, so this message shows that it wanted to start a server. */
+    private static final String START = "no server could be started";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void flomWaitsAfterSignalButNotAfterRequestedDrain() throws IOException {
+        SystemRequirements.requireNamespaces("ip", "sysctl", "setpriv");
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.copy(PackagedService.JARS.resolve("flom.jar"), folder.resolve("flom.jar"));
+        try (NetworkNamespaces namespaces = new NetworkNamespaces()) {
+            Host host = namespaces.host("server");
+            host.plug(namespaces.network("lan"), "eth0", "10.0.0.1/24");
+            host.defaultRoute("dev", "eth0");
+            try (RunningProcess server = start(host)) {
+                server.process().toHandle().destroy();
+                assertThat(server.awaitEnd(LIMIT)).isZero();
+            }
+            for (String address : List.of("-a ::1", "-a 10.0.0.1", "-A 239.255.0.1", "-s " + folder + "/socket")) {
+                assertThat(failure(host, address)).contains("is restarting").doesNotContain(START);
+            }
+            assertThat(failure(namespaces.host("other"), "-a 127.0.0.1")).contains(START);
+
+            try (RunningProcess waiter = flom(host, "-a localhost -- true")) {
+                waiter.await("that it waits", LIMIT, line -> line.contains("retrying"));
+                Path note = Path.of(waiter.text().replaceFirst("(?s).*delete (\\S+).*", "$1"));
+                assertThat(note).exists();
+                try (RunningProcess server = start(host)) {
+                    assertThat(waiter.awaitEnd(LIMIT)).as(waiter.text()).isZero();
+                    await().atMost(LIMIT).until(() -> Files.notExists(note));
+                    assertThat(flom(host, "-a 127.0.0.1 -x").awaitEnd(LIMIT)).isZero();
+                    assertThat(server.awaitEnd(LIMIT)).isZero();
+                }
+            }
+            assertThat(failure(host, "-a 127.0.0.1")).contains(START);
+        }
+    }
+
+    private RunningProcess start(Host host) {
+        RunningProcess server = FlomdServer.launch(
+                host,
+                28_015,
+                "flom.cluster.data-directory=" + folder.resolve("data"),
+                "flom.daemon.socket-name=" + folder.resolve("socket"),
+                "flom.daemon.unicast-address=0.0.0.0",
+                "flom.daemon.multicast-address=239.255.0.1",
+                "flom.admin.token-directory=");
+        server.await("that it is up", LIMIT, line -> line.contains("is up after"));
+        return server;
+    }
+
+    private String failure(Host host, String address) {
+        try (RunningProcess flom = flom(host, address + " -o 0 -- true")) {
+            assertThat(flom.awaitEnd(LIMIT)).as(flom.text()).isEqualTo(99);
+            return flom.text();
+        }
+    }
+
+    private RunningProcess flom(Host host, String options) {
+        return host.start(
+                "env",
+                "--chdir=" + folder,
+                "HOME=" + folder,
+                "sh",
+                "-c",
+                "exec setpriv --reuid=65534 \"$0\" -jar flom.jar -d 5000 " + options,
+                Jvm.program());
+    }
+}
