@@ -1,5 +1,6 @@
 'use strict';
 
+const { currentBoot } = require('./boot.js');
 const { RefusedError, UnavailableError, errorOf } = require('./errors.js');
 const { Outage } = require('./outage.js');
 const { MISDIRECTED_REQUEST, Server } = require('./server.js');
@@ -166,9 +167,11 @@ class Transport {
    */
   async headers(secret, promise) {
     const token = await this.token();
+    const boot = promise === undefined ? '' : currentBoot();
     return {
       ...(secret && { 'Flom-Lease': secret }),
       ...(promise !== undefined && { 'Flom-Promise': promise }),
+      ...(boot && { 'Flom-Boot': boot }),
       ...(token && { Authorization: `Bearer ${token}` }),
     };
   }

@@ -15,6 +15,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 from urllib.parse import quote, urlsplit
 
+from ._boot import current_boot
 from ._connection import Connection
 from ._credentials import clean_token, trusting
 from ._errors import FlomdError, RefusedError, UnavailableError, error_of
@@ -164,6 +165,8 @@ class Transport:
         headers = f"Flom-Lease: {secret}\r\n" if secret else ""
         if promise is not None:
             headers += f"Flom-Promise: {promise}\r\n"
+            if boot := current_boot():
+                headers += f"Flom-Boot: {boot}\r\n"
         token = self._token() if callable(self._token) else self._token
         return f"{headers}Authorization: Bearer {clean_token(token)}\r\n" if token else headers
 

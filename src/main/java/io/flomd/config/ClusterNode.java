@@ -5,6 +5,7 @@ import io.flomd.cluster.ClusterAdmin;
 import io.flomd.cluster.ClusterSettings;
 import io.flomd.cluster.ClusterStatus;
 import io.flomd.cluster.LogStatus;
+import io.flomd.cluster.RebootedHolders;
 import io.flomd.cluster.ReplicatedEngine;
 import io.flomd.config.settings.ClusterProperties;
 import io.flomd.config.settings.EffectiveLimits;
@@ -42,6 +43,7 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -106,6 +108,9 @@ final class ClusterNode implements AutoCloseable {
                     why -> drain.getObject().drainClients("this node is being removed from the cluster by " + why),
                     fatalErrors);
             control = log;
+            List<Long> endedBoots = EndedBoots.find(Path.of(cluster.dataDirectory()), Path.of("/"), System.getenv());
+            List<EngineObserver> allObservers = new ArrayList<>(observers);
+            allObservers.add(new RebootedHolders(endedBoots, this::engine, background));
             engine = new ReplicatedEngine(
                     settings.ofMember(log.disk().id()),
                     new MeteredLog(log, meters, leaseEnds),
@@ -113,7 +118,7 @@ final class ClusterNode implements AutoCloseable {
                     timer,
                     background,
                     new SecureRandom().nextLong(),
-                    EngineObservers.of(observers),
+                    EngineObservers.of(allObservers),
                     fatalErrors);
             engine.start();
             MeteredLog.registerGauges(

@@ -58,6 +58,9 @@ public interface LeaseHandle extends AutoCloseable {
      */
     void acceptPromises();
 
+    /** See {@link LockSession#reportBoot}. */
+    default void reportBoot(long boot) {}
+
     Validity validity();
 
     /** Closes this handle. The lease itself stays open. */

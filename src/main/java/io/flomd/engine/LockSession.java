@@ -49,6 +49,9 @@ public interface LockSession {
      */
     void acceptPromises(Supplier<LeaseKey> key);
 
+    /** Names the boot of the client's host for later promises, or 0. An engine that makes none ignores it. */
+    default void reportBoot(long boot) {}
+
     /** See {@link io.flomd.table.model.LockCommand.Resume}. */
     void resume(LeaseKey key, long promise, long attempt);
 

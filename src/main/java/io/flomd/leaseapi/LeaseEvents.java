@@ -52,7 +52,7 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                         "streamLeaseEvents",
                         "Stream the lease's events; the lease is renewed while the stream is read")
                 .role(Role.CLIENT)
-                .header(LeaseParameters.SECRET, LeaseParameters.PROMISE)
+                .header(LeaseParameters.SECRET, LeaseParameters.PROMISE, LeaseParameters.BOOT)
                 .takes(LeaseParameters.RENEW, LeaseParameters.ATTACH)
                 .problems(
                         ProblemType.NO_SUCH_LEASE,
@@ -67,10 +67,14 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                     LeaseAttachment attachment =
                             request.find(LeaseParameters.ATTACH).orElse(null);
                     Long givenUp = request.find(LeaseParameters.PROMISE).orElse(null);
+                    long boot = request.find(LeaseParameters.BOOT).orElse(0L);
                     return polls.limit(LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
                             .subscribeOn(Schedulers.fromExecutor(loop))
                             .flatMapMany(reply -> attached(
-                                    events(key, loop, reply, renews, givenUp), key, attachment, request.channel())));
+                                    events(key, loop, reply, renews, givenUp, boot),
+                                    key,
+                                    attachment,
+                                    request.channel())));
                 });
     }
 
@@ -90,13 +94,14 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
      *
      * @param givenUp the highest promise that the client has given up, or null if it accepts none
      */
-    private Flux<String> events(LeaseKey key, EventLoop loop, LeaseReply now, boolean renews, @Nullable Long givenUp) {
+    private Flux<String> events(
+            LeaseKey key, EventLoop loop, LeaseReply now, boolean renews, @Nullable Long givenUp, long boot) {
         LeaseResponses.requireOpen(now);
         long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_PER_TTL, MAX_SILENCE.toMillis()));
         // This is read before the stream can get a promise of this server, which the client must not give up.
         long outstanding = givenUp == null ? 0 : engine.endPromise(key.session(), givenUp);
         return Flux.<SessionEffect>create(
-                        sink -> open(key, loop, sink, renewalMillis, renews ? null : now, givenUp != null))
+                        sink -> open(key, loop, sink, renewalMillis, renews ? null : now, givenUp != null, boot))
                 .filter(effect -> givenUp != null || !(effect instanceof LockEffect.Promised))
                 .filter(effect -> renews || isNews(effect))
                 .onBackpressureBuffer(MAX_UNREAD)
@@ -153,7 +158,8 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
             FluxSink<SessionEffect> sink,
             long renewalMillis,
             @Nullable LeaseReply heartbeat,
-            boolean acceptsPromises) {
+            boolean acceptsPromises,
+            long boot) {
         LeaseHandle handle = engine.leaseHandle(key, sink::next);
         if (handle == null) {
             sink.error(LeaseResponses.notReady());
@@ -161,6 +167,7 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
         }
         if (acceptsPromises) {
             sink.next(new LockEffect.Resumed(key.session(), null));
+            handle.reportBoot(boot);
             handle.acceptPromises();
         }
         Future<?> renewals = loop.scheduleWithFixedDelay(

@@ -124,6 +124,12 @@ final class LeaseParameters {
             0,
             Long.MAX_VALUE);
 
+    static final ApiParameter<Long> BOOT = ApiParameter.number(
+            "Flom-Boot",
+            "Identifies the client's host until its next reboot, which then ends a promise",
+            1,
+            Long.MAX_VALUE);
+
     static final ApiParameter<LeaseAttachment> ATTACH = ApiParameter.form(
             "attach",
             "Makes an orderly close of this connection mean that the client has crashed",

@@ -146,7 +146,7 @@ final class CommandApplier implements LockCommand.Handler {
     public void onEndPromise(LockCommand.EndPromise command) {
         Session session = table.sessions.get(command.session());
         if (session != null && begin(command, session.promise != null)) {
-            table.promises.giveUp(session, command.promise());
+            table.promises.end(session, command);
         }
     }
 

@@ -78,6 +78,8 @@ public final class CommandCodec {
 
     private static final int TELL_JOB = 42;
     private static final int FORGET_JOB = 43;
+    private static final int MAKE_PROMISE_WITH_BOOT = 44;
+    private static final int END_PROMISE_OF_BOOT = 45;
 
     private CommandCodec() {}
 
@@ -139,6 +141,11 @@ public final class CommandCodec {
             case MAKE_PROMISE ->
                 new LockCommand.MakePromise(in.readId(), readTime(in, time), in.readKey(), in.readLong());
             case END_PROMISE -> new LockCommand.EndPromise(in.readId(), readTime(in, time), in.readLong());
+            case MAKE_PROMISE_WITH_BOOT ->
+                new LockCommand.MakePromise(
+                        in.readId(), readTime(in, time), in.readKey(), in.readLong(), in.readLong());
+            case END_PROMISE_OF_BOOT ->
+                new LockCommand.EndPromise(in.readId(), readTime(in, time), in.readLong(), in.readLong());
             case RESUME ->
                 new LockCommand.Resume(
                         in.readId(), in.readLong(), readTime(in, time), in.readKey(), in.readLong(), in.readLong());
@@ -299,19 +306,25 @@ public final class CommandCodec {
 
         @Override
         public void onMakePromise(LockCommand.MakePromise command) {
-            begin(MAKE_PROMISE);
+            begin(command.boot() == 0 ? MAKE_PROMISE : MAKE_PROMISE_WITH_BOOT);
             out.writeId(command.session());
             out.writeLong(command.nowMicros());
             out.writeKey(command.key());
             out.writeLong(command.graceMicros());
+            if (command.boot() != 0) {
+                out.writeLong(command.boot());
+            }
         }
 
         @Override
         public void onEndPromise(LockCommand.EndPromise command) {
-            begin(END_PROMISE);
+            begin(command.endedBoot() == 0 ? END_PROMISE : END_PROMISE_OF_BOOT);
             out.writeId(command.session());
             out.writeLong(command.nowMicros());
             out.writeLong(command.promise());
+            if (command.endedBoot() != 0) {
+                out.writeLong(command.endedBoot());
+            }
         }
 
         @Override

@@ -121,7 +121,8 @@ public final class LockTable {
     public static final int LEVEL_6 = 6;
 
     /**
-     * First level at which an attempt of a scheduled job records its period and program, and a retry can be delayed.
+     * First level at which an attempt of a scheduled job records its period and program, a retry can be delayed, and a
+     * promise records the boot of its client's host.
      */
     public static final int LEVEL_7 = 7;
 
@@ -393,6 +394,11 @@ public final class LockTable {
     public long promiseTo(SessionId id) {
         Session session = sessions.get(id);
         return session == null || session.promise == null ? 0 : session.promise.number;
+    }
+
+    /** Returns the commands that end the promises whose clients all ran in this boot of a host. */
+    public List<LockCommand.EndPromise> promiseEndsOf(long boot) {
+        return promises.endsOf(boot);
     }
 
     public Absence absence() {

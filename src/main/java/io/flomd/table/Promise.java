@@ -21,6 +21,8 @@ final class Promise extends DeadlineQueue.Item {
     long attempt;
     /** Whether an operator has revoked a lock, so that the session can no longer be resumed as it was. */
     boolean isBroken;
+    /** The boot of a host that all clients of this promise have reported, or 0 if there is no such boot. */
+    long boot;
 
     Promise(Session session, @Nullable LeaseKey key, long order) {
         super(order);
@@ -28,7 +30,7 @@ final class Promise extends DeadlineQueue.Item {
         this.key = key;
     }
 
-    void write(SnapshotWriter out) {
+    void write(SnapshotWriter out, int level) {
         out.writeBoolean(key != null);
         if (key != null) {
             out.writeKey(key);
@@ -40,9 +42,12 @@ final class Promise extends DeadlineQueue.Item {
         out.writeBoolean(isAbsent);
         out.writeLong(attempt);
         out.writeBoolean(isBroken);
+        if (level >= LockTable.LEVEL_7) {
+            out.writeLong(boot);
+        }
     }
 
-    static Promise read(SnapshotReader in, Session session) {
+    static Promise read(SnapshotReader in, Session session, int level) {
         Promise promise = new Promise(session, in.readBoolean() ? in.readKey() : null, in.readLong());
         if (session.promise != null || (promise.key == null) == (session.lease == null)) {
             throw in.damaged("session " + session.id + " cannot have this promise");
@@ -53,6 +58,7 @@ final class Promise extends DeadlineQueue.Item {
         promise.isAbsent = in.readBoolean();
         promise.attempt = in.readLong();
         promise.isBroken = in.readBoolean();
+        promise.boot = level >= LockTable.LEVEL_7 ? in.readLong() : 0;
         return promise;
     }
 }

@@ -9,12 +9,15 @@ import io.flomd.table.model.SessionEnd;
 import io.flomd.table.model.SessionId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Honours the promises of stopping servers, from table level 6 on (ADR-28). A promise keeps a session's locks for a
- * grace time. It ends early only when the client confirms that it no longer relies on it, or by a revocation.
+ * grace time. It ends early only when the client confirms that it no longer relies on it, by a revocation, or when the
+ * client's host has rebooted.
  *
  * <p>A <b>lease</b> with a promise lives for the grace time after every renewal. Its client may therefore count from
  * any confirmed renewal, however late the news of the promise arrives. Until it returns, a request whose turn comes is
@@ -25,6 +28,12 @@ import java.util.Set;
  * the session moves back.
  */
 final class Promises {
+    /**
+     * The session timeout of a connection whose host has rebooted. Work that it has started elsewhere, such as a
+     * database statement, can end in this time. Changing it requires a new table level.
+     */
+    private static final long CONNECTION_TIMEOUT_MICROS = 30_000_000;
+
     private final LockTable table;
     private final Set<Promise> all = new LinkedHashSet<>();
     private final Map<LeaseKey, Promise> ofConnections = new LinkedHashMap<>();
@@ -51,10 +60,11 @@ final class Promises {
 
     /** Implements {@link LockCommand.MakePromise}. */
     void make(Session session, LockCommand.MakePromise command) {
+        long boot = commonBoot(session.promise, command.boot());
         Lease lease = session.lease;
         if (lease != null) {
             if (command.key().equals(lease.key)) {
-                makeToLease(lease, command.graceMicros());
+                makeToLease(lease, command.graceMicros(), boot);
             }
             return;
         }
@@ -67,12 +77,17 @@ final class Promises {
             promise.number = session.lastNumber;
             add(promise);
         }
-        announce(promise, command.graceMicros());
+        announce(promise, command.graceMicros(), boot);
         table.leases.schedule(promise, promise.untilMicros);
         moveAway(promise, SessionEnd.RETIRED);
     }
 
-    private void makeToLease(Lease lease, long graceMicros) {
+    /** Clients on several hosts can share a lease, and the reboot of one host says nothing about the others. */
+    private long commonBoot(@Nullable Promise earlier, long boot) {
+        return table.state.level >= LockTable.LEVEL_7 && (earlier == null || earlier.boot == boot) ? boot : 0;
+    }
+
+    private void makeToLease(Lease lease, long graceMicros, long boot) {
         Session session = lease.session;
         Promise promise = session.promise;
         if (promise == null) {
@@ -80,12 +95,13 @@ final class Promises {
             add(promise);
         }
         promise.number = table.state.nextArrival++;
-        announce(promise, graceMicros);
+        announce(promise, graceMicros, boot);
         // An incomplete request for several locks would block others with the locks that it already has.
         session.compounds().forEach(compound -> table.compounds.refuse(compound, Refusal.RETIRED, null, null));
     }
 
-    private void announce(Promise promise, long graceMicros) {
+    private void announce(Promise promise, long graceMicros, long boot) {
+        promise.boot = boot;
         promise.graceMicros = Math.max(promise.graceMicros, graceMicros);
         promise.untilMicros = table.state.monotonicMicros + promise.graceMicros;
         promise.isAbsent = true;
@@ -152,7 +168,39 @@ final class Promises {
         return session.locks() == 0 && session.attachments().isEmpty() && session.promise == null;
     }
 
+    List<LockCommand.EndPromise> endsOf(long boot) {
+        return all.stream()
+                .filter(promise -> boot != 0 && promise.boot == boot)
+                .map(promise -> new LockCommand.EndPromise(promise.session.id, 0, promise.number, boot))
+                .toList();
+    }
+
     /** Implements {@link LockCommand.EndPromise}. */
+    void end(Session session, LockCommand.EndPromise command) {
+        Promise promise = session.promise;
+        if (command.endedBoot() == 0) {
+            giveUp(session, command.promise());
+        } else if (promise != null && promise.boot == command.endedBoot() && promise.number <= command.promise()) {
+            shortenToTimeout(promise);
+        }
+    }
+
+    /** The session stays absent meanwhile, so that none of its waiting requests is granted. */
+    private void shortenToTimeout(Promise promise) {
+        Lease lease = promise.session.lease;
+        long timeoutMicros = lease == null ? CONNECTION_TIMEOUT_MICROS : lease.ttlMicros;
+        long nowMicros = table.state.monotonicMicros;
+        promise.boot = 0;
+        promise.graceMicros = 0;
+        promise.untilMicros = nowMicros + Math.min(remainingMicros(promise), timeoutMicros);
+        if (lease == null) {
+            table.leases.schedule(promise, promise.untilMicros);
+        } else {
+            table.leases.schedule(lease, nowMicros + Math.min(lease.deadlineMicros() - nowMicros, timeoutMicros));
+            promise.untilMicros = Math.min(promise.untilMicros, lease.deadlineMicros());
+        }
+    }
+
     void giveUp(Session session, long number) {
         Promise promise = session.promise;
         if (promise != null && promise.number <= number && !session.id.isAbsent()) {

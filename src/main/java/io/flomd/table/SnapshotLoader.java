@@ -162,7 +162,8 @@ final class SnapshotLoader {
                 CompoundRequest compound = compounds.get(compounds.size() - 1);
                 readTimes(in, compound.session, compound.number);
             }
-            case TableSnapshot.PROMISE -> table.promises.add(Promise.read(in, lastSession(in, "promise")));
+            case TableSnapshot.PROMISE ->
+                table.promises.add(Promise.read(in, lastSession(in, "promise"), table.state.level));
             case TableSnapshot.LEASE_ATTACHMENT -> readLeaseAttachment(in);
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);

@@ -262,7 +262,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         }
         if (session.promise != null) {
             out.writeByte(PROMISE);
-            session.promise.write(out);
+            session.promise.write(out, table.state.level);
         }
         attachments = contents.attachments.apply(session).iterator();
         compounds = session.compounds().iterator();

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param request number of the request; 0 for the lease
  * @param leftMillis remaining time of the lease or lock; 0 if it does not end by itself
  * @param reason reason for the state, as text for users; null if there is none
- * @param promise the number of the session's outstanding promise, or 0
+ * @param promise the number of the session's outstanding promise, or 0. With {@link #SESSION}, 1 asks for the client's
+ *     boot
  * @param secret the secret with which a connection resumes its session, or null
  * @param isTemporary whether the answer comes from a server that {@code flom} has started, and that therefore knows
  *     nothing about the sessions of a permanent one

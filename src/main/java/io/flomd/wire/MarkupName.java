@@ -64,6 +64,7 @@ enum MarkupName {
     ATTACH,
     PROMISE,
     RESUME,
+    BOOT,
     BACKGROUND,
     UNKNOWN;
 

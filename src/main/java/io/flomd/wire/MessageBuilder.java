@@ -213,7 +213,8 @@ final class MessageBuilder {
                         : null,
                 text(MarkupName.FROM),
                 values.containsKey(MarkupName.PROMISE)
-                        ? new PromiseAttributes(exact(MarkupName.PROMISE), text(MarkupName.RESUME))
+                        ? new PromiseAttributes(
+                                exact(MarkupName.PROMISE), text(MarkupName.RESUME), exact(MarkupName.BOOT))
                         : null);
     }
 

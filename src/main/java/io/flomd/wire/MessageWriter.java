@@ -184,6 +184,7 @@ public final class MessageWriter {
         if (promise != null) {
             putUnlessNull(sink, MarkupName.PROMISE.attribute, Long.toString(promise.number()));
             putUnlessNull(sink, MarkupName.RESUME.attribute, promise.resume());
+            putUnlessZero(sink, MarkupName.BOOT.attribute, promise.boot());
         }
         putUnlessNull(
                 sink,

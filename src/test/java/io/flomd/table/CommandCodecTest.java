@@ -81,6 +81,8 @@ class CommandCodecTest {
                 new LockCommand.CountOutage(5, 12),
                 new LockCommand.MakePromise(new SessionId(1, 2), 12, new LeaseKey(3, 4), 5),
                 new LockCommand.EndPromise(new SessionId(1, 2), 12, 5),
+                new LockCommand.EndPromise(new SessionId(1, 2), 12, 5, 77),
+                new LockCommand.MakePromise(new SessionId(1, 2), 12, new LeaseKey(3, 4), 5, 77),
                 new LockCommand.Resume(new SessionId(1, 2), 7, 12, new LeaseKey(3, 4), 5, 6),
                 new LockCommand.Configure(5, 13, TestLimits.of(1, 0, 1, -1, 1, 2, 3), zone),
                 new LockCommand.Configure(5, 13, TestLimits.of(1, 0, 1, -1, 1, 2, 3, Integer.MAX_VALUE), zone),

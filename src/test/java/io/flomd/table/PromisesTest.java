@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how the lock table honours promises. The table is restored from a snapshot before every command. */
 class PromisesTest {
     private static final long SECOND = 1_000_000;
     private static final long GRACE = 300 * SECOND;
+    private static final long BOOT = 77;
     private static final SessionInfo INFO = new SessionInfo("tcp", "client", null, 0);
     private static final LeaseKey KEY = new LeaseKey(1 << 10, 1);
     private static final LeaseKey OTHER = new LeaseKey(2 << 10, 2);
@@ -183,6 +185,79 @@ class PromisesTest {
         assertThat(holders(table))
                 .extracting(LockView.Holder::session)
                 .containsExactly(returns ? KEY.session() : later);
+    }
+
+    private void promiseIn(long boot, SessionId session) {
+        apply(new LockCommand.MakePromise(session, 0, KEY, GRACE, boot));
+    }
+
+    private void endBoot(long boot) {
+        table.promiseEndsOf(boot).forEach(this::apply);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"77, 77, 5, 35", "77, 77, 290, 300", "78, 77, 5, 300", "0, 77, 5, 300", "0, 0, 5, 300"})
+    void connectionGetsItsTimeoutOnlyWhenItsOwnBootEnds(long reported, long ended, long second, long freeSecond) {
+        SessionId id = open();
+        apply(new LockCommand.Acquire(id, 1, 0, Wish.of("/job").request()));
+        promiseIn(reported, id);
+        at(second * SECOND);
+        endBoot(ended);
+        assertFreeExactlyAt(freeSecond * SECOND);
+    }
+
+    /** The last case is a reservation, whose time to live exceeds the grace time. */
+    @ParameterizedTest
+    @CsvSource({"20, 5, 20", "20, 100, 120", "20, 290, 300", "3600, 5, 3600"})
+    void leaseGetsItsTimeToLiveWhenItsBootEnds(long ttlSeconds, long second, long freeSecond) {
+        lease(KEY, ttlSeconds * SECOND);
+        promiseIn(BOOT, KEY.session());
+        at(second * SECOND);
+        endBoot(BOOT);
+        assertFreeExactlyAt(freeSecond * SECOND);
+    }
+
+    @Test
+    void keepTimeOutlastsTheEndOfABoot() {
+        apply(new LeaseCommand.Open(KEY, 0, INFO, SECOND));
+        apply(new LeaseCommand.Acquire(KEY, 1, 0, Wish.of("/job").request(), new LockTimes(0, 0, 100 * SECOND)));
+        promiseIn(BOOT, KEY.session());
+        endBoot(BOOT);
+        assertFreeExactlyAt(100 * SECOND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, BOOT + 1})
+    void leaseKeepsPromiseThatAnotherHostShares(long other) {
+        lease(KEY, SECOND);
+        promiseIn(BOOT, KEY.session());
+        promiseIn(other, KEY.session());
+        promiseIn(BOOT, KEY.session());
+        apply(new LockCommand.EndPromise(KEY.session(), 0, Long.MAX_VALUE, BOOT));
+        endBoot(other);
+        assertFreeExactlyAt(GRACE);
+    }
+
+    @Test
+    void leaseCanBeRenewedAndPromisedAgainAfterItsBootEnds() {
+        lease(KEY, 20 * SECOND);
+        promiseIn(BOOT, KEY.session());
+        endBoot(BOOT);
+        at(19 * SECOND);
+        apply(new LeaseCommand.Renew(KEY, 0));
+        at(38 * SECOND);
+        promiseIn(BOOT + 1, KEY.session());
+        assertFreeExactlyAt(38 * SECOND + GRACE);
+    }
+
+    @Test
+    void waiterOfAnEndedBootIsNotGranted() {
+        lease(OTHER, GRACE);
+        lease(KEY, GRACE);
+        promiseIn(BOOT, KEY.session());
+        endBoot(BOOT);
+        apply(new LeaseCommand.End(OTHER, 0));
+        assertThat(holders(table)).isEmpty();
     }
 
     /** Adds promises and resumptions to random traces with every kind of resource and option. */

@@ -89,14 +89,19 @@ final class RestartTraces {
         LeaseKey key = table.leaseKey(session.id);
         Promise promise = session.promise;
         if (promise != null && oneIn(6)) {
-            add(new LockCommand.EndPromise(session.id, nowMicros, roughly(promise.number)));
+            add(new LockCommand.EndPromise(session.id, nowMicros, roughly(promise.number), boot()));
         } else if (promise != null && promise.key != null && oneIn(promise.isAbsent ? 2 : 6)) {
             resume(promise.key, promise);
         } else if (session.id.isAbsent()) {
             passTime();
         } else if (hasLevel6() && oneIn(4)) {
             LeaseKey secret = key == null || oneIn(10) ? new LeaseKey(random.nextInt(12), 2) : key;
-            add(new LockCommand.MakePromise(session.id, nowMicros, secret, seconds(15)));
+            add(new LockCommand.MakePromise(
+                    session.id,
+                    nowMicros,
+                    secret,
+                    seconds(table.level() >= LockTable.LEVEL_7 && oneIn(3) ? 90 : 15),
+                    boot()));
         } else if (key == null) {
             actAsConnection(session.id, session.lastNumber + 1);
         } else if (hasLevel6() && oneIn(8)) {
@@ -220,6 +225,10 @@ final class RestartTraces {
         return WholeTable.view(table).resources().stream()
                 .flatMap(resource -> resource.holders().stream())
                 .toList();
+    }
+
+    private long boot() {
+        return table.level() >= LockTable.LEVEL_7 ? random.nextInt(3) : 0;
     }
 
     private boolean hasLevel6() {

@@ -13,6 +13,7 @@ import io.flomd.client.transport.Times;
 import io.flomd.client.transport.Transport;
 import io.flomd.tls.PeerNames;
 import io.flomd.wire.FlomMessage;
+import io.flomd.wire.HostBoot;
 import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.MessageWriter;
 import io.flomd.wire.ReturnCode;
@@ -481,8 +482,10 @@ public final class Connection {
         carryOut(onTime(answerNanos));
         if (sending.tryLock()) {
             try {
-                if (needsHeartbeat(quietNanos, lastWakeNanos)) {
-                    sendProbe();
+                if (needsBootReport()) {
+                    sendProbe(bootReport(HostBoot.current()));
+                } else if (needsHeartbeat(quietNanos, lastWakeNanos)) {
+                    sendProbe(ConnectionSession.HEARTBEAT);
                 }
             } finally {
                 sending.unlock();
@@ -498,12 +501,20 @@ public final class Connection {
         return session.needsHeartbeat(quietNanos, lastWakeNanos, System.nanoTime());
     }
 
-    private ConnectionRequest sendProbe() {
+    private synchronized boolean needsBootReport() {
+        return session.needsBootReport();
+    }
+
+    private synchronized FlomMessage.LockRequest bootReport(long boot) {
+        return session.bootReport(boot);
+    }
+
+    private ConnectionRequest sendProbe(FlomMessage.LockRequest heartbeat) {
         ConnectionRequest probe = new ConnectionRequest(true);
         sending.lock();
         try {
-            if (register(ConnectionSession.HEARTBEAT, probe)) {
-                transport.write(MessageWriter.encode(announcing(ConnectionSession.HEARTBEAT)));
+            if (register(heartbeat, probe)) {
+                transport.write(MessageWriter.encode(announcing(heartbeat)));
             }
         } catch (IOException broken) {
             // The reader thread notices the broken connection and fails the probe.
@@ -557,7 +568,7 @@ public final class Connection {
             }
             probe = session.confirmationSince(momentNanos, now);
         }
-        probe = probe == null ? sendProbe() : probe;
+        probe = probe == null ? sendProbe(ConnectionSession.HEARTBEAT) : probe;
         return probe.awaitAnswer(limit) && probe.answer() != null && end() == null;
     }
 

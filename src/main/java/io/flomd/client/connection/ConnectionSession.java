@@ -85,6 +85,10 @@ final class ConnectionSession {
 
     private boolean sendsHeartbeats;
     private boolean hasAskedForTimeout;
+    /** The server asks with its session timeout. A Unix socket gets no such notice, but is always local. */
+    private boolean isBootWanted;
+
+    private long boot;
     private boolean hasAnswered;
     private boolean isFlomd;
     private boolean isClosedHere;
@@ -103,6 +107,7 @@ final class ConnectionSession {
         this.endpoints = endpoints;
         this.clock = new SessionClock(nowNanos);
         this.lastAnswerNanos = nowNanos;
+        this.isBootWanted = endpoints.localAddress == null;
     }
 
     /** Declares that {@link #onTime} is called while the connection is in use. A promise is counted from heartbeats. */
@@ -241,6 +246,7 @@ final class ConnectionSession {
         if (news.state().equals(LeaseReplyAttributes.SESSION)) {
             isFlomd = true;
             clock.onServerTimeout(news.leftMillis());
+            isBootWanted = news.promise() > 0;
         } else if (news.state().equals(LeaseReplyAttributes.PROMISED) && state == State.OPEN && sendsHeartbeats) {
             return suspend(news);
         } else if (latest != null && latest.partLost != null) {
@@ -290,7 +296,7 @@ final class ConnectionSession {
         return promise == null || !isSearching
                 ? null
                 : LeaseRpc.message(settings, null, settings.process())
-                        .promising(new PromiseAttributes(promise.promise(), attempt + "@" + promise.secret()));
+                        .promising(new PromiseAttributes(promise.promise(), attempt + "@" + promise.secret(), boot));
     }
 
     /** Handles the answer to {@link #resumeRequest}, after the carrier has handled it. */
@@ -320,6 +326,7 @@ final class ConnectionSession {
         endpoints = carrier.endpoints;
         // The promise is given up here, before the server hears of that.
         clock = carrier.clock;
+        isBootWanted = carrier.isBootWanted;
         promise = null;
         lastAnswerNanos = nowNanos;
         List<FlomMessage> changes = unconfirmed.takeAll();
@@ -392,6 +399,18 @@ final class ConnectionSession {
                 || clock.isHeartbeatDue(nowNanos)
                 || !clock.trust.isConfirmedSince(lastWakeNanos);
         return isFlomd && state == State.OPEN && (isQuiet || !hasAskedForTimeout) && pending.isEmpty();
+    }
+
+    /** Whether the driver must send a {@link #bootReport}. The first request has no room to spare for it. */
+    boolean needsBootReport() {
+        return isFlomd && sendsHeartbeats && state == State.OPEN && isBootWanted && pending.isEmpty();
+    }
+
+    /** Returns a heartbeat that names the boot of this host, whose end also ends a promise. */
+    FlomMessage.LockRequest bootReport(long currentBoot) {
+        isBootWanted = false;
+        boot = currentBoot;
+        return HEARTBEAT.promising(new PromiseAttributes(0, null, boot));
     }
 
     /**

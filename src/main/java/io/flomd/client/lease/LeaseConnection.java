@@ -13,6 +13,8 @@ import io.flomd.client.transport.ChangeSignal;
 import io.flomd.client.transport.DaemonThread;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
+import io.flomd.wire.HostBoot;
+import io.flomd.wire.PromiseAttributes;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -88,7 +90,8 @@ final class LeaseConnection extends LeaseLink {
 
     @Override
     void send(LeaseLink.Message message) {
-        enqueue(open -> open.query(onWire(driver.settings, open, message), answer -> onLeaseReply(open, answer)));
+        enqueue(open -> open.query(
+                withBoot(open, onWire(driver.settings, open, message)), answer -> onLeaseReply(open, answer)));
     }
 
     @Override
@@ -145,6 +148,17 @@ final class LeaseConnection extends LeaseLink {
                 open.close();
             }
         });
+    }
+
+    /** Adds the boot of this host to a message that accepts promises, if it has room. */
+    private static FlomMessage.LockRequest withBoot(Connection connection, FlomMessage.LockRequest message) {
+        PromiseAttributes promise = message.promise();
+        if (promise == null) {
+            return message;
+        }
+        FlomMessage.LockRequest reporting =
+                message.promising(new PromiseAttributes(promise.number(), null, HostBoot.current()));
+        return connection.isFlomd() || Acquisition.fits(reporting) ? reporting : message;
     }
 
     /** Builds a message of a session. It attaches the lease to the connection if crash detection is on. */

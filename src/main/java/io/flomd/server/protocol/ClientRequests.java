@@ -299,7 +299,7 @@ final class ClientRequests {
             link.onAnonymous(request.process());
         }
         if (request.from() != null && !heartbeatsPromised) {
-            announceSessionTimeout(request.from());
+            announceSessionTimeout(request.from(), request.promise() != null);
         }
         compoundsUsed |= request.options() != null && request.options().compound() != null;
         if (request.lease() != null) {
@@ -331,11 +331,12 @@ final class ClientRequests {
     }
 
     /** Sends the timeout before the answer to the request, so that the client knows it before it holds a lock. */
-    private void announceSessionTimeout(String clientAddress) {
+    private void announceSessionTimeout(String clientAddress, boolean acceptsPromises) {
         heartbeatsPromised = true;
         Duration timeout = link.expectHeartbeats(clientAddress);
         if (timeout != null) {
-            conversation.send(LockAnswers.sessionTimeout(timeout));
+            conversation.send(LockAnswers.sessionTimeout(
+                    timeout, acceptsPromises && context.engine().leasesOutliveServer()));
         }
     }
 

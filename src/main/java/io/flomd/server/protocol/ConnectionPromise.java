@@ -57,6 +57,9 @@ final class ConnectionPromise {
 
     /** Handles the attributes of a request. Returns whether they are all that the request asks for. */
     boolean onRequest(PromiseAttributes asked, boolean isFirst) {
+        if (asked.boot() > 0) {
+            session.reportBoot(asked.boot());
+        }
         if (asked.resume() == null) {
             if (asked.number() > 0) {
                 engine.endPromise(session.id(), asked.number());

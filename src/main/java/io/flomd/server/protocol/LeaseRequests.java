@@ -81,6 +81,8 @@ final class LeaseRequests implements LockEffect.SessionHandler {
     private boolean mayExist;
 
     private boolean acceptsPromises;
+    /** The boot that the client has reported for this lease, or 0. */
+    private long boot;
     /**
      * The promise that the lease had before the oldest unanswered message. A later one may be this server's own, which
      * the client must not give up.
@@ -161,6 +163,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
 
     void close() {
         acceptsPromises = false;
+        boot = 0;
         outstandingPromise = 0;
         attachment = null;
         mayExist = false;
@@ -197,6 +200,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
             long outstanding = engine.endPromise(lease.session(), promise.number());
             outstandingPromise = acceptsPromises && !unanswered.isEmpty() ? 0 : outstanding;
             acceptsPromises = true;
+            boot = promise.boot() > 0 ? promise.boot() : boot;
         }
         answers.wantTokens(request.tokenWanted());
         if (attributes.request() == 0 || attributes.ttlMillis() != null) {
@@ -306,6 +310,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
             return;
         }
         if (acceptsPromises) {
+            handle.reportBoot(boot);
             handle.acceptPromises();
         }
         requests.onRequestSubmitted();

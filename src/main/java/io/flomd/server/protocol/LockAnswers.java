@@ -108,9 +108,9 @@ public final class LockAnswers {
                 : MessageWriter.encode(new FlomMessage.Ping(PING_STEP, why, null));
     }
 
-    static byte[] sessionTimeout(Duration timeout) {
-        LeaseReplyAttributes session =
-                new LeaseReplyAttributes(LeaseReplyAttributes.SESSION, 0, timeout.toMillis(), null);
+    static byte[] sessionTimeout(Duration timeout, boolean makesPromises) {
+        LeaseReplyAttributes session = new LeaseReplyAttributes(
+                LeaseReplyAttributes.SESSION, 0, timeout.toMillis(), null, makesPromises ? 1 : 0, null, false);
         return MessageWriter.encode(new FlomMessage.Ping(PING_STEP, session, null));
     }
 

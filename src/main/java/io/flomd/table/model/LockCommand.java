@@ -137,16 +137,31 @@ public sealed interface LockCommand
      * requests are refused, and its session ends if it holds no lock. From table level 6 on.
      *
      * @param key the key of the lease, or the one with which another connection can resume the session
+     * @param boot identifies the client's host until its next reboot; 0 if unknown. From table level 7 on
      */
-    record MakePromise(SessionId session, long nowMicros, LeaseKey key, long graceMicros) implements LockCommand {
+    record MakePromise(SessionId session, long nowMicros, LeaseKey key, long graceMicros, long boot)
+            implements LockCommand {
+        public MakePromise(SessionId session, long nowMicros, LeaseKey key, long graceMicros) {
+            this(session, nowMicros, key, graceMicros, 0);
+        }
+
         @Override
         public void accept(Handler handler) {
             handler.onMakePromise(this);
         }
     }
 
-    /** Confirms that a client no longer relies on any promise up to this number. From table level 6 on. */
-    record EndPromise(SessionId session, long nowMicros, long promise) implements LockCommand {
+    /**
+     * Confirms that a client no longer relies on any promise up to this number. From table level 6 on.
+     *
+     * @param endedBoot 0 if the client says so itself. Otherwise this boot of a host is over, and the command applies
+     *     only if all clients of the promise ran in it. From table level 7 on
+     */
+    record EndPromise(SessionId session, long nowMicros, long promise, long endedBoot) implements LockCommand {
+        public EndPromise(SessionId session, long nowMicros, long promise) {
+            this(session, nowMicros, promise, 0);
+        }
+
         @Override
         public void accept(Handler handler) {
             handler.onEndPromise(this);

@@ -50,6 +50,7 @@ class PromiseProtocolTest {
     private static final long GRACE_MICROS = 300_000_000;
 
     private final List<Supplier<LeaseKey>> keys = new CopyOnWriteArrayList<>();
+    private final List<Long> boots = new CopyOnWriteArrayList<>();
     private final TestServer server = new TestServer(
             TestServer.settings("127.0.0.1"),
             EngineClock.WALL,
@@ -73,6 +74,11 @@ class PromiseProtocolTest {
                     @Override
                     public void acceptPromises(Supplier<LeaseKey> key) {
                         keys.add(key);
+                    }
+
+                    @Override
+                    public void reportBoot(long boot) {
+                        boots.add(boot);
                     }
                 };
             }
@@ -158,6 +164,18 @@ class PromiseProtocolTest {
         assertThat(resume("promise='1' resume='1@" + secret + "'")).contains("state='resumed'");
         await().atMost(LIMIT).until(() -> holder().isAbsent());
         assertThat(resume("promise='1' resume='2@" + secret + "'")).contains("state='resumed'");
+    }
+
+    @Test
+    @Rule("LK-393")
+    void heartbeatReportsBootUnlessItIsInvalid() throws IOException {
+        try (Socket socket = connect()) {
+            ask(socket, "", "name='cg==' promise='0'");
+            for (String boot : List.of("x", "", "-1", "0", "9".repeat(20), "77")) {
+                ask(socket, "", "name='' promise='0' boot='" + boot + "'");
+            }
+            assertThat(boots).containsExactly(77L);
+        }
     }
 
     private FlomClient client(@Nullable Duration lease) {
