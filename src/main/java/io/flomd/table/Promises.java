@@ -7,6 +7,7 @@ import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.Refusal;
 import io.flomd.table.model.SessionEnd;
 import io.flomd.table.model.SessionId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,10 +170,13 @@ final class Promises {
     }
 
     List<LockCommand.EndPromise> endsOf(long boot) {
-        return all.stream()
-                .filter(promise -> boot != 0 && promise.boot == boot)
-                .map(promise -> new LockCommand.EndPromise(promise.session.id, 0, promise.number, boot))
-                .toList();
+        List<LockCommand.EndPromise> ends = new ArrayList<>();
+        for (Promise promise : all) {
+            if (boot != 0 && promise.boot == boot) {
+                ends.add(new LockCommand.EndPromise(promise.session.id, 0, promise.number, boot));
+            }
+        }
+        return ends;
     }
 
     /** Implements {@link LockCommand.EndPromise}. */
