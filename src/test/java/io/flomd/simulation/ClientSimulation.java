@@ -231,6 +231,10 @@ final class ClientSimulation implements LogWitness {
             server.time.after(random.nextInt(40_000), () -> leave(node, server::kill));
         }
         server.time.after(5 * SECOND, () -> leave(node, server::exit));
+        if (random.nextBoolean()) {
+            // A server with a drain timeout promises its leases first.
+            server.engine().promiseLeases();
+        }
         server.engine().drainLeases();
         server.engine().promise().thenRun(() -> server.time.after(1_000, () -> leave(node, server::exit)));
     }
