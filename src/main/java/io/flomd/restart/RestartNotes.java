@@ -33,7 +33,11 @@ public record RestartNotes(List<Path> directories, LongSupplier wallMillis) {
     private static final Pattern NAME =
             Pattern.compile(Pattern.quote(PREFIX) + "([a-z0-9-]+)\\.([0-9]{1,15})\\.([0-9]{1,15})");
 
-    /** @param leftMillis how much longer the note applies, which is at most its grace time; 0 if it does not */
+    /**
+     * The note for one place.
+     *
+     * @param leftMillis how much longer the note applies, which is at most its grace time; 0 if it does not
+     */
     public record Note(Path file, Place place, long leftMillis) {}
 
     public static RestartNotes ofHost(Path tempDirectory) {

@@ -61,7 +61,11 @@ public final class QuerySocket implements Closeable {
         return socket;
     }
 
-    /** @throws FlomException if the query cannot be sent on any interface */
+    /**
+     * Sends the query.
+     *
+     * @throws FlomException if the query cannot be sent on any interface
+     */
     public void send(byte[] query) {
         DatagramPacket packet = new DatagramPacket(query, query.length, group);
         try {
