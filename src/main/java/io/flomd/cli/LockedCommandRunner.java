@@ -291,8 +291,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         if (tree != null && timeToStop != null && settings.terminatesOnLoss()) {
             tree.killWithin(timeToStop);
         }
-        // Only a loss of contact with flomd has a time to stop. A lease would not prevent any other loss.
-        String advice = timeToStop != null && !hasLease ? " (with --lease, a lock can outlive its connection)" : "";
+        // Only a loss of contact with flomd has a time to stop. A lease would not outlast a promise either.
+        String advice = timeToStop != null && !hasLease && !trace.isServerRestarting
+                ? " (with --lease, a lock can outlive its connection)"
+                : "";
         terminate(lossMessage(loss.detail()) + advice + "; "
                 + (settings.terminatesOnLoss() ? "terminating the command" : "the command continues without it"));
     }

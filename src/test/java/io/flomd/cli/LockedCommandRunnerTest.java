@@ -16,8 +16,12 @@ import io.flomd.testing.ScriptedServer.Close;
 import io.flomd.testing.ScriptedServer.Pause;
 import io.flomd.testing.ScriptedServer.Reset;
 import io.flomd.testing.SystemRequirements;
+import io.flomd.wire.FlomMessage;
+import io.flomd.wire.LeaseReplyAttributes;
+import io.flomd.wire.MessageWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,6 +174,27 @@ class LockedCommandRunnerTest {
                 reads.countDown();
                 flom.join();
             }
+        }
+    }
+
+    @Test
+    void advisesLeaseAfterBrokenConnectionButNotAfterPromiseThatRanOut() {
+        LeaseReplyAttributes promise =
+                new LeaseReplyAttributes(LeaseReplyAttributes.PROMISED, 0, 1, null, 1, "secret", false);
+        String notice =
+                new String(MessageWriter.encode(new FlomMessage.Ping(8, promise, null)), StandardCharsets.UTF_8);
+
+        assertThat(messageOfLossAfter(new Close())).contains("closed the connection", "--lease");
+        assertThat(messageOfLossAfter(new ScriptedServer.Send(notice)))
+                .contains("has not returned in time")
+                .doesNotContain("--lease");
+    }
+
+    /** The first pause also makes the server too slow to resume the session. */
+    private static String messageOfLossAfter(ScriptedServer.Step last) {
+        try (ScriptedServer server = new ScriptedServer(new Pause(2_000), ScriptedServer.granted(7), last)) {
+            return CommandRun.at(server.port(), "-r", "foo", "--", "sleep", "60")
+                    .err();
         }
     }
 }

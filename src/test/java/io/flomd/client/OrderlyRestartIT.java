@@ -191,6 +191,23 @@ class OrderlyRestartIT {
     }
 
     @Test
+    void signalEndsTheWaitForTheReportOfARunButCostsNoLock() throws Exception {
+        start("data");
+        FlomClient client = client(port, true);
+        JobCall call = new JobCall(client, LockRequest.of("/nightly"), OncePer.runId("1"), outage -> {});
+        HeldLock lock = call.acquire();
+        server.close();
+
+        JobLocks.stayForServer(client);
+        JobLocks.stopStaying(client);
+
+        assertThatThrownBy(() -> call.end(1)).hasMessageContaining("was not stored");
+        assertThat(lock.isHeld()).isTrue();
+        lock.release();
+        get(threads.submit(() -> client.close()));
+    }
+
+    @Test
     void flomStaysUntilItsReleaseIsStored() throws Exception {
         start("data");
         List<Future<CommandRun>> runs = new ArrayList<>();

@@ -177,6 +177,10 @@ public final class LeaseSession implements LeaseLinks.Owner {
             return Times.earlier(validity.untilNanos(), closeByNanos);
         }
         long end = releaseWait.leaveByNanos();
+        if (end != Times.NEVER && requests.hasHolders()) {
+            // A signal ends the wait for a release. It must not cost a lock that is not released yet.
+            end = Times.NEVER;
+        }
         return Times.earlier(
                 validity.untilNanos(), end == Times.NEVER && !releaseWait.staysForPromise() ? closeByNanos : end);
     }
