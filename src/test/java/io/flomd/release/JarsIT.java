@@ -195,7 +195,7 @@ class JarsIT {
 
     /**
      * If a public class had an Error Prone annotation with a value, javac would print a warning for every program that
-     * uses the class without having Error Prone on its class path.
+     * uses the class without having Error Prone on its class path. The subpackages are not exported.
      */
     @Test
     void publicClientClassesHaveNoErrorProneAnnotations() throws IOException {
@@ -203,6 +203,8 @@ class JarsIT {
             noClasses()
                     .that()
                     .arePublic()
+                    .and()
+                    .resideOutsideOfPackage("io.flomd.client.*")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("com.google.errorprone..")
