@@ -24,6 +24,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,7 +122,24 @@ class ScheduledProcessIT {
             throws Exception {
         start(shell, "--run-id=a --quiet", 0);
         signal(name, toGroup);
-        assertThat(assertOutcome(status)).contains("after SIG" + name, "--trust-exit-status");
+        assertThat(assertOutcome(status))
+                .satisfiesAnyOf(
+                        err -> assertThat(err).contains("after SIG" + name, "--trust-exit-status"),
+                        err -> assertThat(err).contains("Bash has lost the exit status"));
+    }
+
+    /** With the lowest priority on one core, the script often wakes only after the same signal has ended its job. */
+    @RepeatedTest(5)
+    void bashDoesNotWaitForeverForAJobThatEndsWithItsSignal() throws Exception {
+        SystemRequirements.requirePrograms("taskset", "renice", "pgrep");
+        start("bash", "--run-id=a --quiet", 0);
+        Commands.run(List.of("sh", "-ec", """
+                cpu=$(taskset -cp $0 | sed 's/.*[^0-9]//')
+                for process in $0 $(pgrep -g $0); do taskset -cp $cpu $process; done
+                renice -n 19 -p $0
+                """, Long.toString(flom.pid())));
+        signal("TERM", true);
+        assertOutcome(143);
     }
 
     @ParameterizedTest
