@@ -101,6 +101,12 @@ class ClientSimulationTest {
     }
 
     @Test
+    void releaseArrivesIfTheNodeThatHasResumedItsSessionPromisesAgain() {
+        assertThat(new ClientSimulation(Seeds.random(4633)).run().outcomes)
+                .contains(SimulatedApplication.Outcome.RESUMED);
+    }
+
+    @Test
     void sameSeedProducesSameOutcomes() {
         assertThat(new ClientSimulation(new Random(7)).run().outcomes)
                 .isEqualTo(new ClientSimulation(new Random(7)).run().outcomes);

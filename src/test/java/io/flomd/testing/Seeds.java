@@ -128,7 +128,7 @@ public final class Seeds {
      * Returns a generator for the seed. The seed is scrambled, because {@code new Random(seed)} starts with similar
      * values for adjacent seeds.
      */
-    private static Random random(long seed) {
+    public static Random random(long seed) {
         long mixed = (seed + 1) * 0x9E3779B97F4A7C15L;
         return new Random(mixed ^ (mixed >>> 32));
     }

@@ -42,8 +42,9 @@ import org.jspecify.annotations.Nullable;
  * SUSPENDED  the same without locks, or close    RELEASING  go on looking for a server, without a limit
  * LINGERING  the last lock is released           ENDED      reset the socket
  * GIVEN_UP   the last lock is released           RELEASING  look for a server, without a limit
- * RELEASING  a server resumes it                 ENDED      repeat the releases, and close the socket
+ * RELEASING  a server resumes it                 CLOSING    repeat the releases, and close the socket
  * RELEASING  a server refuses it                 ENDED
+ * CLOSING    that server promises too            RELEASING  look for a server again, because it took no release
  * </pre>
  *
  * <p>{@link SessionClock} says how long the locks can be trusted. A session that has ended is never revived. The
@@ -61,6 +62,7 @@ final class ConnectionSession {
         SUSPENDED,
         GIVEN_UP,
         RELEASING,
+        CLOSING,
         LINGERING,
         CARRIED,
         ENDED
@@ -247,7 +249,9 @@ final class ConnectionSession {
             isFlomd = true;
             clock.onServerTimeout(news.leftMillis());
             isBootWanted = news.promise() > 0;
-        } else if (news.state().equals(LeaseReplyAttributes.PROMISED) && state == State.OPEN && sendsHeartbeats) {
+        } else if (news.state().equals(LeaseReplyAttributes.PROMISED)
+                && (state == State.OPEN || state == State.CLOSING)
+                && sendsHeartbeats) {
             return suspend(news);
         } else if (latest != null && latest.partLost != null) {
             return new ConnectionEffect.PartLost(latest, notice);
@@ -262,7 +266,7 @@ final class ConnectionSession {
     }
 
     private ConnectionEffect suspend(LeaseReplyAttributes news) {
-        state = State.SUSPENDED;
+        state = state == State.OPEN ? State.SUSPENDED : State.RELEASING;
         promise = news;
         isSearching = true;
         clock.onPromise(news.leftMillis());
@@ -321,7 +325,7 @@ final class ConnectionSession {
 
     private ConnectionEffect resume(ConnectionSession carrier, long promiseNumber, long nowNanos) {
         carrier.state = State.CARRIED;
-        state = state == State.SUSPENDED ? State.OPEN : State.ENDED;
+        state = state == State.SUSPENDED ? State.OPEN : State.CLOSING;
         isSearching = false;
         endpoints = carrier.endpoints;
         // The promise is given up here, before the server hears of that.
@@ -473,7 +477,7 @@ final class ConnectionSession {
 
     /** Whether the driver may close the socket now. */
     boolean mayCloseSocket() {
-        return state == State.OPEN || state == State.ENDED;
+        return state == State.OPEN || state == State.CLOSING || state == State.ENDED;
     }
 
     /** Returns when the driver closes a socket that lingers, or {@link Times#NEVER}. */
