@@ -54,7 +54,7 @@ final class Deployment implements AutoCloseable {
     private final List<String> otherNodes;
 
     /** The node that must lead when the fault strikes. */
-    private final String leader;
+    final String leader;
 
     private int termBeforeFault;
 
@@ -101,6 +101,16 @@ final class Deployment implements AutoCloseable {
             holderNode = nodes.names().get(0);
             leader = holderNode;
             otherNodes = List.of();
+        }
+    }
+
+    /**
+     * Lets the holders reach only their own node, or all nodes again. A node that has just started can be so slow that
+     * a client moves on to another one, where the fault would have a different effect on it.
+     */
+    void confineHolders(boolean isConfined) {
+        for (String node : otherNodes) {
+            holderHost.run("ip", "route", isConfined ? "add" : "delete", "unreachable", nodes.address(node));
         }
     }
 

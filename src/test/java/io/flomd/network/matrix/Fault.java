@@ -176,8 +176,8 @@ enum Fault {
             case FOLLOWER_MUTED, LEADER_MUTED -> nodes.others(node).forEach(other -> nodes.cut(node, other));
             case RESTART, UPGRADE, FOLLOWER_STOPPED, LEADER_STOPPED -> nodes.stop(node);
             case FOLLOWER_DISK_HANGS ->
-                site.hangDisk(nodes.others(node, nodes.leader()).get(0));
-            case LEADER_DISK_HANGS -> site.hangDisk(nodes.leader());
+                site.hangDisk(nodes.others(node, site.leader).get(0));
+            case LEADER_DISK_HANGS -> site.hangDisk(site.leader);
             case FOLLOWER_REVERTED -> new Mistakes(site).revertFollower();
             case RESTORE_DRILL -> new Mistakes(site).restoreOnSpareHost();
             case REMOVAL_DURING_ELECTION -> {

@@ -66,12 +66,14 @@ final class Trial {
 
     private void setUp(Path folder) throws IOException {
         cores.use(() -> site = new Deployment(plan.layout(), fault, folder, programs));
+        site.confineHolders(true);
         for (Cell cell : plan.cells()) {
             Lineup lineup = new Lineup(cell, site, programs, Files.createTempDirectory(folder, "jobs"));
             lineups.add(lineup);
             contests.addAll(lineup.contests);
             cores.use(lineup::start);
         }
+        site.confineHolders(false);
     }
 
     private void strikeAtRandomTime() throws IOException {
