@@ -56,7 +56,10 @@ export function showSearch(text) {
 function search(event) {
   clearTimeout(typing);
   const contains = /** @type {HTMLInputElement} */ (event.target).value;
+  const typedOn = location.hash;
   typing = setTimeout(() => {
+    // The user has opened another page meanwhile, and must not be taken away from it.
+    if (location.hash !== typedOn) return;
     const { path, parameters } = here();
     const target = link('resources', { ...(path === 'resources' && parameters), contains });
     // Replace the history entry, so that typing does not add one entry per character.

@@ -253,6 +253,8 @@ class OperatorIT extends ConsoleFixture {
         assertThat(button(page, "Operator")).isVisible();
         page.keyboard().press("/");
         page.keyboard().type("keyboa");
+        // The overview has a row for this lock too, which the search replaces.
+        assertThat(page.getByText("Open the timeline of keyboa")).isVisible();
         assertThat(page.locator("tr[aria-rowindex]")).hasCount(1);
         for (String key : List.of("ArrowDown", "Enter")) {
             page.keyboard().press(key);
@@ -264,5 +266,21 @@ class OperatorIT extends ConsoleFixture {
         page.keyboard().type("it is stuck");
         page.keyboard().press("Enter");
         assertThat(page.getByLabel("Held by")).containsText("bob@web2 next.sh[2]");
+    }
+
+    @Test
+    void delayedSearchDoesNotReplaceAPageThatWasOpenedMeanwhile() {
+        Page page = openAsOperator("");
+        assertThat(button(page, "Operator")).isVisible();
+        // The browser runs timers in the order in which they are due, so that of the search runs first.
+        page.evaluate("""
+                async () => {
+                  const field = document.getElementById('search');
+                  field.value = 'backup';
+                  field.dispatchEvent(new Event('input'));
+                  location.hash = '#/sessions';
+                  await new Promise((resolve) => setTimeout(resolve, 1000));
+                }""");
+        assertThat(page.locator("h1")).hasText("Sessions");
     }
 }
