@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.1.3</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -41,13 +41,6 @@
     <flomd.deploy.id>flomd</flomd.deploy.id>
     <!-- The commit to record when the source has no .git folder: -Dflomd.commit=… -->
     <flomd.commit>unknown</flomd.commit>
-    <!-- The newest 4.2 release whose native transports are on Maven Central. -->
-    <netty.version>4.2.22.Final</netty.version>
-    <!-- Patch releases that are newer than those in the parent POM. JarsIT fails once the parent has a later version of one of them. -->
-    <jackson-bom.version>3.1.9</jackson-bom.version>
-    <micrometer.version>1.17.4</micrometer.version>
-    <reactor-bom.version>2025.0.10</reactor-bom.version>
-    <tomcat.version>11.0.30</tomcat.version>
     <archunit.version>1.5.1</archunit.version>
     <axe-core.version>4.11.3</axe-core.version>
     <commonmark.version>0.33.0</commonmark.version>

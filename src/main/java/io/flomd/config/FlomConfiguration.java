@@ -14,6 +14,7 @@ import org.springframework.context.annotation.Import;
     ListenerConfiguration.class,
     ObservabilityConfiguration.class,
     SystemdConfiguration.class,
+    ForwardedHeadersConfiguration.class,
     HttpConfiguration.class,
     EffectiveFlomConf.class
 })

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,21 @@ class LoopbackTrustTest {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(output).contains(WARNING));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"framework", "native"})
+    void takesClientAddressFromEitherForwardingHeader(String strategy, CapturedOutput output) throws IOException {
+        try (ConfigurableApplicationContext context =
+                StartTest.start("--server.forward-headers-strategy=" + strategy)) {
+            for (String header : List.of("Forwarded: for=192.0.2.7", "X-Forwarded-For: 192.0.2.7")) {
+                assertThat(status(context, "GET /locks HTTP/1.1", "Host: localhost", header))
+                        .as(header)
+                        .isEqualTo(401);
+            }
+        }
+        // Only a request that still has the proxy's address causes this warning.
+        assertThat(output).doesNotContain(WARNING);
     }
 
     private static int status(ConfigurableApplicationContext context, String... lines) throws IOException {

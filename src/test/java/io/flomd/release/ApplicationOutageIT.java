@@ -154,7 +154,7 @@ class ApplicationOutageIT {
                 Jvm.program(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                new ShopBuild(work).build("4.1.3"),
+                new ShopBuild(work).build("4.2.1"),
                 "example.Shop",
                 "--server.address=127.0.0.1",
                 "--server.port=" + ports.get("Spring"),

@@ -134,9 +134,10 @@ class JarsIT {
                 "spring-boot-dependencies-" + parent.group(1) + ".pom");
         Map<String, String> wanted = versions(Files.readString(managed));
         Map<String, String> own = versions(pom);
+        assertThat(wanted).containsKey("netty.version");
+        assertThat(own).containsKey("ratis.version");
         own.keySet().retainAll(wanted.keySet());
         assertThat(own)
-                .isNotEmpty()
                 .allSatisfy((name, version) -> assertThat(Version.parse(version))
                         .as(name)
                         .isGreaterThanOrEqualTo(Version.parse(wanted.get(name))));

@@ -15,7 +15,7 @@ record ShopBuild(Path work) {
     String libraries(String springBoot) throws Exception {
         Files.writeString(
                 work.resolve("pom.xml"),
-                Files.readString(SAMPLE.resolve("pom.xml")).replace("4.1.3", springBoot));
+                Files.readString(SAMPLE.resolve("pom.xml")).replace("4.2.1", springBoot));
         MavenBuild.run(
                 work,
                 "-Dmaven.repo.local=" + System.getProperty("flomd.maven.repository"),

@@ -87,7 +87,7 @@ class ShopIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4.1.3", "3.5.16"})
+    @ValueSource(strings = {"4.2.1", "3.5.16"})
     void confirmedSalesEqualCommittedOnes(String springBoot) throws Exception {
         SystemRequirements.requireNamespaces("psql", "setpriv");
         String classPath = new ShopBuild(work).build(springBoot);
@@ -120,7 +120,7 @@ class ShopIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4.1.3", "3.5.16"})
+    @ValueSource(strings = {"4.2.1", "3.5.16"})
     void lockedCallsLeaveJpaProgramsCorrect(String springBoot) throws Exception {
         List<String> classPath = new ArrayList<>(List.of(new ShopBuild(work).libraries(springBoot)));
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))

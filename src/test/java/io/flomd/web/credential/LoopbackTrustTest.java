@@ -30,7 +30,7 @@ class LoopbackTrustTest {
                 .caller(MockServerWebExchange.builder(request)
                         .build()
                         .mutate()
-                        .request(new ForwardedHeaderTransformer().apply(request))
+                        .request(new ForwardedHeaderTransformer(false).apply(request))
                         .build());
         assertThat(caller.role()).isEqualTo(Role.NONE);
         assertThat(caller.address()).isEqualTo(address);
