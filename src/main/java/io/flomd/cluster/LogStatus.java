@@ -24,6 +24,18 @@ public record LogStatus(
         return members.stream().map(Member::id).collect(Collectors.toSet());
     }
 
+    /**
+     * Whether this node can pause briefly without causing an election. A leader cannot, unless it is alone. A follower
+     * can if the leader has a majority without it.
+     */
+    public boolean mayPause() {
+        long voters = members.stream().filter(Member::votes).count();
+        long silent = members.stream()
+                .filter(member -> member.votes && Boolean.FALSE.equals(member.answers))
+                .count();
+        return voters <= 1 || (role == Role.FOLLOWER && leader != null && voters - silent - 1 > voters / 2);
+    }
+
     public enum Role {
         LEADER,
         FOLLOWER,

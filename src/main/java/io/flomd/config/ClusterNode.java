@@ -246,6 +246,10 @@ final class ClusterNode implements AutoCloseable {
         return new ClusterPart(name, engine::status, control);
     }
 
+    boolean mayPause() {
+        return control.status().mayPause();
+    }
+
     ServiceStatus.Cluster report() {
         ClusterStatus status = engine.status();
         LogStatus log = control.status();

@@ -56,8 +56,8 @@ class LockingConfiguration {
     }
 
     @Bean
-    MemoryRelease memoryRelease(LockEngine engine) {
-        return MemoryRelease.start(engine);
+    MemoryRelease memoryRelease(LockEngine engine, @Nullable ClusterNode cluster) {
+        return MemoryRelease.start(engine, () -> cluster == null || cluster.mayPause());
     }
 
     /** Creates the cluster node, or returns null if the server runs standalone. */

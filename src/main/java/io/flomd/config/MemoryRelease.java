@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The JVM shrinks its heap only in a full garbage collection, and an idle service never triggers such a collection.
  * This class requests one after each busy period. A full collection pauses the process, so this class postpones it
- * until the lock table is small. {@code -XX:+DisableExplicitGC} disables these collections.
+ * until the lock table is small and the cluster can do without this node. {@code -XX:+DisableExplicitGC} disables these
+ * collections.
  */
 final class MemoryRelease implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -43,23 +45,25 @@ final class MemoryRelease implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-memory", true));
     private final LongSupplier processorNanos;
     private final LongSupplier tableBytes;
+    private final BooleanSupplier mayPause;
     private final Runnable collection;
     private long lastProcessorNanos;
     private int idleIntervals;
     private boolean isDue = true;
 
-    MemoryRelease(LongSupplier processorNanos, LongSupplier tableBytes, Runnable collection) {
+    MemoryRelease(LongSupplier processorNanos, LongSupplier tableBytes, BooleanSupplier mayPause, Runnable collection) {
         this.processorNanos = processorNanos;
         this.tableBytes = tableBytes;
+        this.mayPause = mayPause;
         this.collection = collection;
         this.lastProcessorNanos = processorNanos.getAsLong();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed check only leaves memory unreleased
-    static MemoryRelease start(LockEngine engine) {
+    static MemoryRelease start(LockEngine engine, BooleanSupplier mayPause) {
         OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         MemoryRelease release = new MemoryRelease(
-                system::getProcessCpuTime, () -> engine.counts().bytes(), System::gc);
+                system::getProcessCpuTime, () -> engine.counts().bytes(), mayPause, System::gc);
         release.timer.scheduleWithFixedDelay(
                 release::check, INTERVAL.toSeconds(), INTERVAL.toSeconds(), TimeUnit.SECONDS);
         // The compilers keep working under light use, and trimming does not pause the process.
@@ -84,7 +88,7 @@ final class MemoryRelease implements AutoCloseable {
                 || tableBytes.getAsLong() > MAX_TABLE_BYTES) {
             isDue = true;
             idleIntervals = 0;
-        } else if (isDue && ++idleIntervals >= IDLE_INTERVALS) {
+        } else if (isDue && ++idleIntervals >= IDLE_INTERVALS && mayPause.getAsBoolean()) {
             isDue = false;
             collection.run();
         }
