@@ -4,6 +4,7 @@ import io.flomd.cluster.EntryCodec.TermStart;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.table.SnapshotWriter;
+import io.flomd.table.model.LockCommand;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ final class CommandReplicator {
     private final ReplicatedLog log;
     private final EngineClock clock;
     private final long resendMicros;
+    private final LingerPolicy linger;
     private final FatalErrorHandler fatalErrors;
     private final AtomicInteger calls = new AtomicInteger();
 
@@ -52,11 +54,13 @@ final class CommandReplicator {
             EngineClock clock,
             TermStart termStart,
             long resendMicros,
+            LingerPolicy linger,
             FatalErrorHandler fatalErrors) {
         this.log = log;
         this.clock = clock;
         this.termStart = termStart;
         this.resendMicros = resendMicros;
+        this.linger = linger;
         this.fatalErrors = fatalErrors;
         this.termClock = new TermClock(resendMicros, log::isSoleVoter);
         this.batcher = new EntryBatcher(termClock);
@@ -89,8 +93,9 @@ final class CommandReplicator {
         urgent = true;
     }
 
-    synchronized void requestFlushIfUnsent() {
-        urgent |= pending.hasUnsent();
+    /** Like {@link #requestFlush}, unless the {@link LingerPolicy} lets this pending command wait for the next one. */
+    synchronized void requestSend(LockCommand command, boolean isInBackground) {
+        urgent = urgent || !linger.offer(command, isInBackground);
     }
 
     /** Makes the next call of {@link #run()} write an entry if this node leads, even if nothing is pending. */
@@ -155,16 +160,17 @@ final class CommandReplicator {
         byte[] next;
         synchronized (this) {
             isLeader = batcher.isLeader();
-            if (!urgent || paused || inFlight != 0 || !(isLeader || pending.hasUnsent())) {
+            if (paused || inFlight != 0 || !(isLeader || pending.hasUnsent()) || !(urgent || linger.isDue(isLeader))) {
                 return false;
             }
             out.clear();
             sentMicros = clock.monotonicMicros();
             if (isLeader) {
-                batcher.write(out, sentMicros, clock.nowMicros(), termStart, pending);
+                batcher.write(out, sentMicros, clock.nowMicros(), termStart, pending, linger.isDelaying());
             } else {
                 pending.send(out, sentMicros);
             }
+            linger.clear();
             urgent = pending.hasUnsent() || batcher.isWaiting();
             number = ++lastSent;
             inFlight = number;

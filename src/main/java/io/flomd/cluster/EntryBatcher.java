@@ -91,12 +91,23 @@ final class EntryBatcher {
     /**
      * Writes the next entry. The first entry of a term contains only the term's settings and, in a recovered cluster,
      * the recovery operation.
+     *
+     * @param isOwnFirst whether the leader has delayed its own commands, so that the messages must not overtake them
      */
-    void write(SnapshotWriter out, long monotonicMicros, long wallMicros, TermStart start, PendingCommands own) {
+    void write(
+            SnapshotWriter out,
+            long monotonicMicros,
+            long wallMicros,
+            TermStart start,
+            PendingCommands own,
+            boolean isOwnFirst) {
         long elapsedMicros = clock.elapsedMicros(monotonicMicros);
         EntryCodec.writeHead(
                 out, new Head(EntryCodec.VERSION, term, wallMicros, elapsedMicros, started ? null : start));
         if (started) {
+            if (isOwnFirst && own.hasUnsent()) {
+                own.send(out, monotonicMicros);
+            }
             while (!messages.isEmpty() && out.length() < MAX_ENTRY_BYTES) {
                 byte[] message = messages.remove();
                 waitingBytes -= message.length;
@@ -106,7 +117,7 @@ final class EntryBatcher {
             // heartbeat is applied first, and the node is not expired.
             out.append(expirations);
             expirations = NOTHING;
-            if (own.hasUnsent()) {
+            if (!isOwnFirst && own.hasUnsent()) {
                 own.send(out, monotonicMicros);
             }
         } else if (recoveredTerm > 0) {

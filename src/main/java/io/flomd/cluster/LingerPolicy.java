@@ -2,64 +2,127 @@ package io.flomd.cluster;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.EngineTimer;
-import io.flomd.resource.LockMode;
-import io.flomd.resource.ResourceType;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockCommand;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides which commands may be delayed by up to a millisecond, so that they can share a log entry with the next
- * command. A command is delayed only if that does not delay a grant. Thread-safe.
+ * Decides whether this node's unsent commands may wait for the next command, so that they share its log entry. Two
+ * kinds of command can wait without delaying a grant:
  *
- * @param table returns the current table; called while the table's lock is held
- * @param timer the engine's timer, whose callback sends delayed commands
+ * <ul>
+ *   <li>A release of a lock for which nobody waits shares an entry with its client's next request.
+ *   <li>A request that a holder blocks shares an entry with that holder's release. Only the leader delays it, because
+ *       another node would learn too late that the lock has become free.
+ * </ul>
+ *
+ * <p>The two kinds never wait together, because the release might be the one that the request needs.
+ *
+ * <p>The decision is made whenever the commands could be sent, and not when they arrive. The leader's table is then up
+ * to date, and the delay does not run out while the disk is still busy with the previous entry.
+ *
+ * <p>The monitor of the {@link CommandReplicator} guards this object.
  */
-record LingerPolicy(ReentrantLock tableLock, Supplier<LockTable> table, EngineTimer timer, EngineClock clock) {
-    private static final long MAX_MICROS = 1_000;
+final class LingerPolicy {
+    private static final long RELEASE_MICROS = 1_000;
+
+    /** If a lock is held for longer than this, one more entry makes little difference to its throughput. */
+    private static final long REQUEST_MICROS = 5_000;
+
+    /** More commands than this are worth an entry of their own. */
+    private static final int MAX_COMMANDS = 64;
+
+    private static final long NOT_WAITING = Long.MAX_VALUE;
+
+    private final Lock tableLock;
+    private final Supplier<LockTable> table;
+    private final EngineTimer timer;
+    private final EngineClock clock;
+
+    /** The condition under which each command may wait. */
+    private final List<Predicate<LockTable>> conditions = new ArrayList<>();
+
+    private boolean areRequests;
+    private long dueMicros = NOT_WAITING;
 
     /**
-     * Whether sending this command may be delayed. The command must already be among the pending commands.
+     * @param table returns the current table; called while the table's lock is held
+     * @param timer the engine's timer, whose callback runs the replicator
+     */
+    LingerPolicy(Lock tableLock, Supplier<LockTable> table, EngineTimer timer, EngineClock clock) {
+        this.tableLock = tableLock;
+        this.table = table;
+        this.timer = timer;
+        this.clock = clock;
+    }
+
+    /**
+     * Takes note of a new command. Returns false if it must be sent, whatever the table contains.
      *
      * @param isInBackground whether the client has said that it does not wait for the reply to this lease command
      */
-    boolean mayDelay(LockCommand command, boolean isInBackground) {
+    boolean offer(LockCommand command, boolean isInBackground) {
         if (command instanceof LockCommand.Acquire acquire) {
-            // If other clients are already waiting for the resource, this request has to queue behind them, so a delay
-            // costs it nothing. The other waiters are granted sooner if this request does not need a log entry of its
-            // own.
-            return acquire.request().mayWait()
-                    && acquire.request().mode() == LockMode.EX
-                    && acquire.resource().type() == ResourceType.SIMPLE
-                    && delayIf(locks -> locks.isAwaited(acquire.resource()));
+            return add(true, locks -> locks.mustQueue(acquire.request()));
+        } else if (command instanceof LeaseCommand.Acquire acquire) {
+            // A repeated request may be for a lock that its client holds.
+            return add(
+                    true,
+                    locks -> locks.mustQueue(acquire.request()) && !locks.knowsLease(acquire.key(), acquire.number()));
         } else if (command instanceof LockCommand.Release release) {
-            // If no client is waiting for the resource, the release can be delayed. If the releasing client then locks
-            // again immediately, both commands share one log entry.
-            return delayIf(locks -> !locks.isAwaited(release.resource()));
+            return add(false, locks -> !locks.isAwaited(release.resource()));
         } else if (command instanceof LeaseCommand.Release release) {
-            return isInBackground && delayIf(locks -> locks.holdsUncontended(release.key(), release.number()));
+            return isInBackground && add(false, locks -> locks.holdsUncontended(release.key(), release.number()));
         }
         // No client waits for the result of an Identify command.
         return command instanceof LockCommand.Identify;
     }
 
-    private boolean delayIf(Predicate<LockTable> condition) {
-        // If tableLock is held, another thread is applying a log entry. More entries will follow anyway, so delaying
-        // the command gains nothing.
-        if (!tableLock.tryLock()) {
+    private boolean add(boolean isRequest, Predicate<LockTable> condition) {
+        if (conditions.size() == MAX_COMMANDS || (!conditions.isEmpty() && isRequest != areRequests)) {
             return false;
         }
-        try {
-            if (!condition.test(table.get())) {
-                return false;
-            }
-            timer.set(clock.nowMicros() + MAX_MICROS);
+        areRequests = isRequest;
+        return conditions.add(condition);
+    }
+
+    /** Whether commands must be sent now. If they may wait, the timer is set for the end of their delay. */
+    boolean isDue(boolean isLeader) {
+        if (conditions.isEmpty()) {
+            return false;
+        }
+        long nowMicros = clock.monotonicMicros();
+        // Waiting for the table's lock would invert the order of the two locks.
+        if (nowMicros >= dueMicros || (areRequests && !isLeader) || !tableLock.tryLock()) {
             return true;
+        }
+        try {
+            for (Predicate<LockTable> condition : conditions) {
+                if (!condition.test(table.get())) {
+                    return true;
+                }
+            }
+            dueMicros = Math.min(dueMicros, nowMicros + (areRequests ? REQUEST_MICROS : RELEASE_MICROS));
+            timer.set(clock.nowMicros() + dueMicros - nowMicros);
+            return false;
         } finally {
             tableLock.unlock();
         }
+    }
+
+    /** Whether commands are waiting that could have been sent already. */
+    boolean isDelaying() {
+        return dueMicros != NOT_WAITING;
+    }
+
+    /** Forgets the commands, because they are being sent. */
+    void clear() {
+        conditions.clear();
+        dueMicros = NOT_WAITING;
     }
 }

@@ -4,6 +4,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.collection.Items;
 import io.flomd.table.model.Absence;
+import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
@@ -19,6 +20,7 @@ import io.flomd.table.model.ViewQuery;
 import io.flomd.table.model.WaitStatus;
 import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -416,6 +418,28 @@ public final class LockTable {
     public boolean isAwaited(ResourceName name) {
         Resource resource = resources.get(name.resource());
         return resource != null && (resource.waiterCount() > 0 || creationWaits.areAwaited(resource));
+    }
+
+    /**
+     * Whether a new request would only join the queue of a lock that is held. The answer is false in case of doubt, and
+     * if the request could displace or reorder others.
+     */
+    public boolean mustQueue(AcquireRequest request) {
+        ResourceName name = request.resource();
+        AcquireOptions options = request.options();
+        boolean affectsOthers = options.takesOver() || options.priority() > 0 || options.group() != null;
+        if (!request.mayWait()
+                || request.compound() != null
+                || affectsOthers
+                || !name.type().hasModes()) {
+            return false;
+        }
+        Resource resource = resources.get(name.resource());
+        Iterator<Claim> holders = resource == null
+                ? Collections.emptyIterator()
+                : resource.holdersOf(name).iterator();
+        Claim oldest = holders.hasNext() ? holders.next() : null;
+        return oldest != null && !oldest.isProvisional() && !oldest.mode.isCompatibleWith(request.mode());
     }
 
     /** Whether the request of a lease holds a single lock for whose resource nobody waits. */

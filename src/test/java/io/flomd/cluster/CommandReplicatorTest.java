@@ -3,7 +3,9 @@ package io.flomd.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cluster.EntryCodec.TermStart;
+import io.flomd.engine.NoTimer;
 import io.flomd.engine.SlewingClock;
+import io.flomd.table.LockTable;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.SessionId;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +47,11 @@ class CommandReplicatorTest {
             new SlewingClock(() -> 0, () -> micros * 1_000),
             new TermStart(5, new LockCommand.Configure(0, 0, LockLimits.INITIAL, TableZone.UTC)),
             RESEND_MICROS,
+            new LingerPolicy(
+                    new ReentrantLock(),
+                    () -> new LockTable(LockLimits.INITIAL, TableZone.UTC, 1),
+                    new NoTimer(),
+                    new SlewingClock(() -> 0, () -> 0)),
             (where, cause) -> {
                 throw new AssertionError(where, cause);
             });
