@@ -23,6 +23,9 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class InstalledComparison {
     private static final double SECONDS = 0.7;
+    /** A round for the 99.9th percentile must span several garbage collections. */
+    private static final double TAIL_SECONDS = 4;
+
     private static final double WARM_UP_SECONDS = 6;
     private static final List<Integer> CLIENTS = List.of(1, 16, 64);
 
@@ -88,6 +91,20 @@ public final class InstalledComparison {
                             .toList());
         }
         rows.put(storage + ", Java library, one thread", libraries);
+        for (int clients : isOnDisk ? List.of(16, 64) : List.<Integer>of()) {
+            rows.put(
+                    storage + ", clients: " + clients + ", p99.9 in microseconds",
+                    targets.stream()
+                            .<Callable<Double>>map(
+                                    target -> () -> programs.measure(target, shape(clients), TAIL_SECONDS)
+                                            .p999())
+                            .toList());
+        }
+        rows.put(
+                storage + ", resident MB after the load",
+                targets.stream()
+                        .<Callable<Double>>map(target -> () -> target.residentBytes() / 1e6)
+                        .toList());
         for (Map.Entry<String, List<Callable<Double>>> row : rows.entrySet()) {
             print(row.getKey(), row.getValue());
         }

@@ -20,7 +20,7 @@ final class Servers implements AutoCloseable {
     private static final int STOP_TIMEOUT_SECONDS = 10;
 
     /** Builds the command that runs a server on the given port, in its own directory. */
-    private interface Command {
+    interface Command {
         List<String> of(int port, Path folder) throws IOException, InterruptedException;
     }
 
@@ -66,7 +66,7 @@ final class Servers implements AutoCloseable {
         return command;
     }
 
-    private static List<String> etcd(int port) throws IOException {
+    static List<String> etcd(int port) throws IOException {
         String clients = "http://127.0.0.1:" + port;
         String peers = "http://127.0.0.1:" + freePort();
         return List.of(
@@ -90,15 +90,20 @@ final class Servers implements AutoCloseable {
         return JavaCommand.of("org.apache.zookeeper.server.quorum.QuorumPeerMain", "zoo.cfg");
     }
 
-    private static int freePort() throws IOException {
+    static int freePort() throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return free.getLocalPort();
         }
     }
 
     private void start(Server server, Command command) throws IOException, InterruptedException {
+        ports.put(server, launch(server.name(), command));
+    }
+
+    /** Starts one server, and returns its port once it accepts connections. */
+    int launch(String server, Command command) throws IOException, InterruptedException {
         int port = freePort();
-        Path home = Files.createDirectory(folder.resolve(server.name()));
+        Path home = Files.createDirectory(folder.resolve(server));
         Path log = folder.resolve("server-" + server + ".txt");
         Process process = new ProcessBuilder(command.of(port, home))
                 .directory(home.toFile())
@@ -106,7 +111,6 @@ final class Servers implements AutoCloseable {
                 .redirectOutput(log.toFile())
                 .start();
         processes.add(process);
-        ports.put(server, port);
         long limit = System.nanoTime() + START_NANOS;
         while (!listens(port)) {
             if (!process.isAlive() || System.nanoTime() > limit) {
@@ -114,6 +118,7 @@ final class Servers implements AutoCloseable {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+        return port;
     }
 
     private static boolean listens(int port) {
