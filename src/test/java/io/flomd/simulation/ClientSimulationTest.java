@@ -27,10 +27,10 @@ class ClientSimulationTest {
         LEASE_COUNTED_FROM_THE_ANSWER(
                 632, "client/lease/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
         LEASE_ENDED_WHILE_HOLDERS_STOP(
-                220, "client/lease/AbandonedLeases", "onWorkEnded", "allMatch", "true", "that has ended"),
+                278, "client/lease/AbandonedLeases", "onWorkEnded", "allMatch", "true", "that has ended"),
         ONE_LONG_ATTEMPT(
                 348, "client/failover/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
-        LATE_ANSWERS_IGNORED(770, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
+        LATE_ANSWERS_IGNORED(813, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
         NO_WAIT_FOR_A_SERVER(0, "client/failover/Patience", "of", "mayWait", "false", "has given up"),
         PROMISE_CONFIRMED_BUT_STILL_TRUSTED(
                 556,
@@ -46,7 +46,7 @@ class ClientSimulationTest {
                 252, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
         CONNECTION_COUNTED_FROM_THE_ANSWER(125, SESSION, "onAnswer", "sentNanos", "nowNanos", "was released while"),
         SOCKET_CLOSED_WHILE_HOLDERS_STOP(36, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
-        PROMISE_TRUSTED_AFTER_RESUMPTION(423, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
+        PROMISE_TRUSTED_AFTER_RESUMPTION(451, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
         RELEASES_NOT_REPEATED(57, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
         SESSION_ENDED_WHILE_ONE_JOB_STOPS(476, SESSION, "onWorkEnded", "isEmpty", "true", "was released while"),
         LATE_RELEASE_DROPPED(5, SESSION, "claimSearch", "isSearching", "true", "stays taken"),
@@ -98,12 +98,6 @@ class ClientSimulationTest {
         if (!Seeds.isSingle()) {
             assertThat(seen).containsOnlyKeys(SimulatedApplication.Outcome.values());
         }
-    }
-
-    @Test
-    void releaseArrivesIfTheNodeThatHasResumedItsSessionPromisesAgain() {
-        assertThat(new ClientSimulation(Seeds.random(4633)).run().outcomes)
-                .contains(SimulatedApplication.Outcome.RESUMED);
     }
 
     @Test

@@ -85,7 +85,7 @@ class QuiescenceTest {
     @Test
     void keepsSessionsOnHealthyNodesWhenANodeFailsInMostlyIdleCluster() {
         Seeds.checkEach(
-                24,
+                64,
                 random -> new ClusterSimulation(random, NODES, random.nextInt(NODES))
                         .withRareClients()
                         .run(seen));
