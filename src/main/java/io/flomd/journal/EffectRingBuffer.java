@@ -16,13 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EffectRingBuffer implements EngineObserver {
     /**
-     * Number of slots; must be a power of 2. At 300,000 commands per second, the reader has 40 ms to react after it is
+     * Number of slots; must be a power of 2. At 300,000 commands per second, the reader has 50 ms to react after it is
      * woken.
      */
     static final int CAPACITY = 16_384;
 
-    /** Number of commands after which the reader is woken; a power of 2. */
-    private static final int WAKE_INTERVAL = CAPACITY / 4;
+    /**
+     * Number of commands after which the reader is woken; a power of 2. Each garbage collection copies those that are
+     * unread.
+     */
+    private static final int WAKE_INTERVAL = 256;
 
     private final AtomicReferenceArray<@Nullable Applied> slots = new AtomicReferenceArray<>(CAPACITY);
     private final AtomicLong written = new AtomicLong();

@@ -307,12 +307,13 @@ public final class Journal {
 
     /** Ring buffer of the last events. Not thread-safe. */
     private static final class RecentEvents {
-        private final @Nullable JournalEvent[] ring;
+        private final SharedNames names = new SharedNames();
+        private final @Nullable EventSlot[] ring;
         private long end;
         private long begin;
 
         RecentEvents(int max, long first) {
-            ring = new JournalEvent[max];
+            ring = new EventSlot[max];
             end = first;
             begin = first;
         }
@@ -322,7 +323,12 @@ public final class Journal {
         }
 
         void add(JournalEvent event) {
-            ring[index(event.id())] = event;
+            EventSlot slot = ring[index(event.id())];
+            if (slot == null) {
+                slot = new EventSlot(names);
+                ring[index(event.id())] = slot;
+            }
+            slot.set(event);
             end = event.id() + 1;
             begin = Math.max(begin, end - ring.length);
         }
@@ -339,7 +345,8 @@ public final class Journal {
         List<JournalEvent> from(long number, int max) {
             List<JournalEvent> events = new ArrayList<>();
             for (long next = Math.max(number, begin); next < end && events.size() < max; next++) {
-                JournalEvent event = ring[index(next)];
+                EventSlot slot = ring[index(next)];
+                JournalEvent event = slot == null ? null : slot.get();
                 if (event != null && event.id() == next) {
                     events.add(event);
                 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class RecentByName<T> {
     /** The items of one name. */
     static final class Entry<T> {
-        /** Oldest first. */
-        final Deque<T> items = new ArrayDeque<>(2);
+        private final Deque<Slot<T>> slots = new ArrayDeque<>(2);
 
         /** Time of the last item that was dropped because of the limit per name; 0 if none was. */
         long droppedMicros;
+
+        /** Returns the items, oldest first. */
+        Deque<T> items() {
+            return slots.stream().map(Slot::get).collect(Collectors.toCollection(ArrayDeque::new));
+        }
     }
 
     /** Length of the window in which evictions are counted. */
@@ -41,6 +46,7 @@ final class RecentByName<T> {
 
     private final int maxTotal;
     private final int maxPerName;
+    private final Function<SharedNames, Slot<T>> newSlot;
     private final Function<T, ResourceName> nameOf;
     private final ToLongFunction<T> timeMicros;
     private final Runnable onNameLimit;
@@ -50,7 +56,10 @@ final class RecentByName<T> {
     private final Map<ResourceName, Entry<T>> byName = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The items that are not indexed yet, oldest first. */
-    private final Deque<T> backlog = new ArrayDeque<>();
+    private final Deque<Slot<T>> backlog = new ArrayDeque<>();
+
+    private final Deque<Slot<T>> unused = new ArrayDeque<>();
+    private final SharedNames names = new SharedNames();
 
     private int size;
     private long windowStartMicros;
@@ -66,6 +75,7 @@ final class RecentByName<T> {
     RecentByName(
             int maxTotal,
             int maxPerName,
+            Function<SharedNames, Slot<T>> newSlot,
             Function<T, ResourceName> nameOf,
             ToLongFunction<T> timeMicros,
             long beginMicros,
@@ -73,6 +83,7 @@ final class RecentByName<T> {
             Runnable onTotalLimit) {
         this.maxTotal = maxTotal;
         this.maxPerName = maxPerName;
+        this.newSlot = newSlot;
         this.nameOf = nameOf;
         this.timeMicros = timeMicros;
         this.completeSinceMicros = beginMicros;
@@ -87,29 +98,39 @@ final class RecentByName<T> {
             evictedInWindow = 0;
             indexBacklog();
         }
+        Slot<T> slot = unused.isEmpty() ? newSlot.apply(names) : unused.pop();
+        slot.set(item);
         if (!isOverloaded()) {
-            index(item);
+            index(slot, nameOf.apply(item));
             return;
         }
-        backlog.addLast(item);
+        backlog.addLast(slot);
         if (backlog.size() > maxTotal) {
-            markMissing(timeMicros.applyAsLong(backlog.removeFirst()));
+            markMissing(dropFirst(backlog));
             onTotalLimit.run();
         }
     }
 
     private void indexBacklog() {
         while (!backlog.isEmpty()) {
-            index(backlog.removeFirst());
+            Slot<T> slot = backlog.removeFirst();
+            index(slot, nameOf.apply(slot.get()));
         }
     }
 
-    private void index(T item) {
-        Entry<T> entry = byName.computeIfAbsent(nameOf.apply(item), absent -> new Entry<>());
-        entry.items.addLast(item);
+    /** Drops the oldest of these items, and returns its time. */
+    private long dropFirst(Deque<Slot<T>> slots) {
+        Slot<T> slot = slots.removeFirst();
+        unused.push(slot);
+        return timeMicros.applyAsLong(slot.get());
+    }
+
+    private void index(Slot<T> slot, ResourceName name) {
+        Entry<T> entry = byName.computeIfAbsent(name, absent -> new Entry<>());
+        entry.slots.addLast(slot);
         size++;
-        if (entry.items.size() > maxPerName) {
-            entry.droppedMicros = timeMicros.applyAsLong(entry.items.removeFirst());
+        if (entry.slots.size() > maxPerName) {
+            entry.droppedMicros = dropFirst(entry.slots);
             size--;
             onNameLimit.run();
         }
@@ -129,13 +150,14 @@ final class RecentByName<T> {
     /** Evicts the least recently used name. If only one name is left, evicts just its oldest item. */
     private void evict() {
         Iterator<Entry<T>> eldest = byName.values().iterator();
-        Deque<T> items = eldest.next().items;
+        Deque<Slot<T>> slots = eldest.next().slots;
         if (byName.size() == 1) {
-            markMissing(timeMicros.applyAsLong(items.removeFirst()));
+            markMissing(dropFirst(slots));
             size--;
         } else {
-            markMissing(timeMicros.applyAsLong(items.getLast()));
-            size -= items.size();
+            markMissing(timeMicros.applyAsLong(slots.getLast().get()));
+            size -= slots.size();
+            unused.addAll(slots);
             eldest.remove();
         }
     }

@@ -2,6 +2,7 @@ package io.flomd.journal;
 
 import io.flomd.resource.ResourceName;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,7 @@ final class ResourceHistories {
         events = new RecentByName<>(
                 max,
                 MAX_PER_RESOURCE,
+                EventSlot::new,
                 event -> Objects.requireNonNull(event.resource()).resource(),
                 JournalEvent::atMicros,
                 beginMicros,
@@ -42,14 +44,15 @@ final class ResourceHistories {
         long completeSince = Math.max(events.completeSinceMicros(), sinceMicros);
         RecentByName.Entry<JournalEvent> entry = events.get(name.resource());
         if (entry != null) {
-            for (Iterator<JournalEvent> newestFirst = entry.items.descendingIterator(); newestFirst.hasNext(); ) {
+            Deque<JournalEvent> items = entry.items();
+            for (Iterator<JournalEvent> newestFirst = items.descendingIterator(); newestFirst.hasNext(); ) {
                 JournalEvent event = newestFirst.next();
                 if (event.atMicros() >= sinceMicros) {
                     found.add(event);
                 }
             }
-            if (entry.items.size() == MAX_PER_RESOURCE) {
-                completeSince = Math.max(completeSince, entry.items.getFirst().atMicros());
+            if (items.size() == MAX_PER_RESOURCE) {
+                completeSince = Math.max(completeSince, items.getFirst().atMicros());
             }
         }
         return new History(found, completeSince);

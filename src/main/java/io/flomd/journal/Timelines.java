@@ -35,6 +35,7 @@ final class Timelines {
         return new RecentByName<>(
                 max,
                 Math.min(max, MAX_PER_NAME),
+                SpanSlot::new,
                 Span::name,
                 Span::untilMicros,
                 beginMicros,
@@ -71,7 +72,7 @@ final class Timelines {
         long since = store.completeSinceMicros();
         for (RecentByName.Entry<Span> entry :
                 store.matching(other -> other.isSameOrBelow(name) || name.isSameOrBelow(other))) {
-            found.addAll(entry.items);
+            found.addAll(entry.items());
             since = Math.max(since, entry.droppedMicros);
         }
         found.sort(LATEST_FIRST);

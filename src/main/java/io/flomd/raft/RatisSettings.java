@@ -101,8 +101,10 @@ final class RatisSettings {
         // Give a new node a long time to catch up. If its disk is slow, it does not respond while it installs its first
         // snapshot.
         RaftServerConfigKeys.setStagingTimeout(settings, millis(ClusterAdmin.CHANGE_LIMIT.toMillis()));
-        // flomd never retries a proposal through Ratis, so let the entries of Ratis's retry cache expire quickly.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(settings, TimeDuration.ONE_SECOND);
+        // flomd never retries a proposal through Ratis, so let the entries of Ratis's retry cache expire at once.
+        // Otherwise
+        // each garbage collection would copy the replies to all recent proposals.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(settings, TimeDuration.ONE_MILLISECOND);
     }
 
     /** Returns the size of the log cache for this heap size, measured in bytes on disk. */

@@ -17,6 +17,7 @@ class RecentByNameTest {
 
     private record Item(ResourceName name, long micros) {}
 
+    private int slots;
     private long nowMicros = RecentByName.WINDOW_MICROS;
     private int indexed;
     private int evictions;
@@ -29,7 +30,7 @@ class RecentByNameTest {
 
         Item latest = add(QUIET);
 
-        assertThat(store.get(QUIET).items).containsExactly(latest);
+        assertThat(store.get(QUIET).items()).containsExactly(latest);
         assertThat(store.completeSinceMicros()).isEqualTo(latest.micros - CAPACITY);
         assertThat(evictions).isEqualTo(9 * CAPACITY + 1);
     }
@@ -60,7 +61,7 @@ class RecentByNameTest {
             add(ResourceName.of("busy"));
         }
 
-        assertThat(store.get(QUIET).items).containsExactly(quiet);
+        assertThat(store.get(QUIET).items()).containsExactly(quiet);
         assertThat(evictions).isZero();
     }
 
@@ -95,15 +96,51 @@ class RecentByNameTest {
         added.stream()
                 .filter(item -> item.name.equals(name))
                 .forEach(item -> seen.note(item.micros > sinceMicros ? "a covered item" : "a dropped item"));
-        assertThat(entry.items)
+        assertThat(entry.items())
                 .endsWith(added.stream()
                         .filter(item -> item.name.equals(name) && item.micros > sinceMicros)
                         .toArray(Item[]::new));
     }
 
+    @Test
+    void reusesTheSlotsOfDroppedItems() {
+        for (int i = 0; i < CAPACITY; i++) {
+            add(QUIET);
+        }
+        assertThat(slots).isEqualTo(MAX_PER_NAME + 1);
+
+        addToDistinctNames(20 * CAPACITY);
+        assertThat(slots).isLessThanOrEqualTo(2 * CAPACITY + 1);
+    }
+
+    private final class ItemSlot implements Slot<Item> {
+        private Item item;
+
+        ItemSlot() {
+            slots++;
+        }
+
+        @Override
+        public void set(Item next) {
+            item = next;
+        }
+
+        @Override
+        public Item get() {
+            return item;
+        }
+    }
+
     private RecentByName<Item> newStore() {
         return new RecentByName<>(
-                CAPACITY, MAX_PER_NAME, this::countIndexed, Item::micros, 0, () -> {}, () -> evictions++);
+                CAPACITY,
+                MAX_PER_NAME,
+                names -> new ItemSlot(),
+                this::countIndexed,
+                Item::micros,
+                0,
+                () -> {},
+                () -> evictions++);
     }
 
     private ResourceName countIndexed(Item item) {
