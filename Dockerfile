@@ -1,15 +1,17 @@
 # Builds the flomd image. It contains the service, the flom command, and class archives that shorten the startup of
-# both.
+# both. The directory /opt/flom holds flom with a Java runtime of its own, which other images can copy.
 #
 #   docker build -t flomd .        podman build --format docker -t flomd .        buildah bud --format docker -t flomd .
 #
 # Podman and Buildah keep the HEALTHCHECK instruction only with --format docker.
 
-# For a reproducible build, pin both base images by digest, as in maven:3.9-eclipse-temurin-17@sha256:….
+# For a reproducible build, pin the base images by digest, as in maven:3.9-eclipse-temurin-17-noble@sha256:….
 # The build image needs Maven and JDK 17 or later.
-ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-17
+ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-17-noble
+# The runtime in /opt/flom is made from this image's JDK. Temurin needs no system library but glibc.
+ARG JDK_IMAGE=docker.io/library/eclipse-temurin:25-jdk-noble
 # The runtime image needs glibc, sh, bash and Java 17 or later. Java 25 or later supports a faster class archive.
-ARG RUN_IMAGE=docker.io/library/eclipse-temurin:25-jre
+ARG RUN_IMAGE=docker.io/library/eclipse-temurin:25-jre-noble
 
 # This stage has no --platform option, because Docker's legacy builder rejects an unset BUILDPLATFORM, and Buildah
 # rejects a default value without an architecture.
@@ -33,6 +35,14 @@ RUN mvn -B -ntp ${MAVEN_FLAGS} -Dquick -Dflomd.commit="${REVISION}" package \
  && cp -r LICENSE $(ls -d target/classes/META-INF/licenses 2>/dev/null) target/doc \
  && chmod -R u=rwX,go=rX target/doc target/image target/layers
 
+FROM ${JDK_IMAGE} AS flom
+WORKDIR /build
+COPY LICENSE .
+COPY src/build/flom-tarball.sh src/build/
+COPY src/main/scripts/flom src/main/scripts/
+COPY --from=build /build/target/flom.jar target/
+RUN bash src/build/flom-tarball.sh
+
 FROM ${RUN_IMAGE}
 ARG VERSION=1.3.0
 ARG REVISION=unknown
@@ -47,6 +57,7 @@ COPY --from=build /build/target/layers/dependencies/ /opt/flomd/
 COPY --from=build /build/target/layers/snapshot-dependencies/ /opt/flomd/
 COPY --from=build /build/target/doc/ /usr/share/doc/flomd/
 COPY --from=build /build/src/main/completions/ /usr/share/bash-completion/completions/
+COPY --from=flom /build/target/flom/ /opt/flom/
 COPY --from=build /build/target/image/ /opt/flomd/
 COPY --from=build /build/target/layers/application/ /opt/flomd/
 

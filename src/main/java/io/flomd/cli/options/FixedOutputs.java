@@ -31,6 +31,10 @@ public final class FixedOutputs {
     }
 
     private static String version() {
+        Module module = FixedOutputs.class.getModule();
+        if (module.isNamed()) {
+            return module.getDescriptor().rawVersion().orElse(UNKNOWN);
+        }
         String version = FixedOutputs.class.getPackage().getImplementationVersion();
         return version == null ? UNKNOWN : version;
     }

@@ -88,7 +88,13 @@ public record ChildCommand(List<String> words, @Nullable String element, Map<Str
      */
     public StartedCommand start() throws IOException {
         boolean plain = canPass(words) && canPass(variables.values());
-        ProcessBuilder builder = new ProcessBuilder(plain ? words : throughShell());
+        List<String> all = new ArrayList<>(OwnRuntime.restoringOptions(System.getenv()));
+        if (!plain || !all.isEmpty()) {
+            // A shell would report a missing program as the command's own failure.
+            requireExecutable(words.get(0));
+        }
+        all.addAll(plain ? words : throughShell());
+        ProcessBuilder builder = new ProcessBuilder(all);
         StandardStreams.passOn(builder);
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(ChildCommand::isLockVariable);
@@ -155,8 +161,7 @@ public record ChildCommand(List<String> words, @Nullable String element, Map<Str
      * Returns an ASCII-only shell command that decodes the arguments and variables from octal escapes and then executes
      * the command.
      */
-    private List<String> throughShell() throws IOException {
-        requireExecutable(words.get(0));
+    private List<String> throughShell() {
         StringBuilder script = new StringBuilder();
         for (Map.Entry<String, String> variable : variables.entrySet()) {
             appendAssignment(script, variable.getKey(), variable.getValue());

@@ -57,13 +57,14 @@ public record KillWatcher(@Nullable Process shell, String mark) {
         builder.environment().remove(ProcessTree.MARK_VARIABLE);
         builder.environment().put("GUARD", Long.toString(guard));
         builder.environment().put("RUNTIME", System.getProperty("java.home") + "/bin/java");
-        builder.environment()
-                .put(
-                        "CLASSPATH",
-                        Path.of(System.getProperty("java.class.path"))
-                                .toAbsolutePath()
-                                .toString());
-        builder.environment().put("PROGRAM", LostCommand.class.getName());
+        if (OwnRuntime.isInUse()) {
+            builder.environment().remove("CLASSPATH");
+            builder.environment().put("PROGRAM", OwnRuntime.mainArgument(LostCommand.class));
+        } else {
+            Path jar = Path.of(System.getProperty("java.class.path"));
+            builder.environment().put("CLASSPATH", jar.toAbsolutePath().toString());
+            builder.environment().put("PROGRAM", LostCommand.class.getName());
+        }
         try {
             return new KillWatcher(builder.start(), mark);
         } catch (IOException noShell) {

@@ -2,6 +2,7 @@ package io.flomd.cli.service;
 
 import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.process.Launcher;
+import io.flomd.cli.process.OwnRuntime;
 import io.flomd.cli.terminal.CommandContext;
 import io.flomd.client.ClientTls;
 import io.flomd.client.FlomClient;
@@ -79,6 +80,9 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
     private void start(FlomClient client) {
         if (settings.unicastAddress != null && settings.unicastServer() instanceof ServerAddress.Cluster) {
             throw failure("several servers are specified, and a temporary server cannot replace a cluster", null);
+        }
+        if (OwnRuntime.isInUse()) {
+            throw failure("flom's own Java runtime cannot run a server; start flomd, and specify it with -a HOST", null);
         }
         Path jar = jar();
         if (jar == null) {
