@@ -34,7 +34,8 @@ module=io.flomd.cli
 mkdir classes
 (cd classes && "$tools/jar" --extract --file "$jar")
 version=$(sed -n 's/^Implementation-Version: \([[:graph:]]*\).*/\1/p' classes/META-INF/MANIFEST.MF)
-required=$("$tools/jdeps" --print-module-deps --ignore-missing-deps "$jar")
+# jdeps does not see that ProcessSignals loads sun.misc.Signal by its name.
+required=jdk.unsupported,$("$tools/jdeps" --print-module-deps --ignore-missing-deps "$jar")
 echo "module $module { requires ${required//,/; requires }; }" >module-info.java
 "$tools/javac" --module-version "$version" -d classes module-info.java
 
