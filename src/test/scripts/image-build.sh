@@ -4,7 +4,7 @@
 # works offline after `mvn verify`. The script prints where the root file system of the image is mounted.
 # Usage, as root: src/test/scripts/image-build.sh [folder, default target/image]
 # `src/test/scripts/image-build.sh --clean [folder]` unmounts everything and deletes the containers and images.
-# IMAGE_JAVA_HOME is the Java for the image. The default is Temurin 25 in /usr/lib/jvm, or else the java on the PATH.
+# IMAGE_JAVA_HOME is the JDK for the image. The default is Temurin 25 in /usr/lib/jvm, or else the java on the PATH.
 # BUILD_JAVA_HOME and MAVEN_REPOSITORY are used for the build. The defaults are the JDK on the PATH and
 # ~/.m2/repository.
 set -euo pipefail
@@ -33,26 +33,11 @@ build_java=${BUILD_JAVA_HOME:-$(home_of javac)}
 repository=${MAVEN_REPOSITORY:-$HOME/.m2/repository}
 maven=$(home_of mvn)
 
-# shellcheck disable=SC1091
-release=$(. /etc/os-release && echo "$VERSION_CODENAME")
-mirror=$(apt-get indextargets --format '$(REPO_URI) $(RELEASE)' 'Created-By: Packages' \
-    | awk -v release="$release" '$2 == release {print $1; exit}')
-[ -n "$mirror" ] || { echo "image-build: apt has no mirror for $release" >&2; exit 1; }
-
 mkdir -p "$work"
-if [ ! -f "$work/debian/complete" ]; then
-    rm -rf "$work/debian"
-    debootstrap --variant=minbase "$release" "$work/debian" "$mirror" >"$work/debootstrap.log" 2>&1 \
-        || { tail -20 "$work/debootstrap.log" >&2; exit 1; }
-    rm -rf "$work"/debian/var/cache/apt/* "$work"/debian/var/lib/apt/lists/* "$work"/debian/usr/share/{doc,locale,man}/*
-    touch "$work/debian/complete"
-fi
-
 {
     base=$(buildah "${store[@]}" from scratch)
     root=$(buildah "${store[@]}" mount "$base")
-    cp -a "$work/debian/." "$root"
-    rm "$root/complete"
+    src/test/scripts/debian-root.sh "$root"
     mkdir -p "$root/opt/java/openjdk"
     # Omit the files that a runtime does not need. Follow symbolic links, because those in Debian's JDK point outside
     # its directory.
@@ -63,14 +48,18 @@ fi
         --env PATH=/opt/java/openjdk/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin "$base"
     buildah "${store[@]}" commit "$base" localhost/flomd-run
     buildah "${store[@]}" config --env JAVA_HOME="$build_java" --env PATH="$build_java/bin:/usr/local/bin:/usr/bin:/bin" "$base"
-    buildah "${store[@]}" commit --rm "$base" localhost/flomd-build
+    buildah "${store[@]}" commit "$base" localhost/flomd-build
+    buildah "${store[@]}" config --env JAVA_HOME="$image_java" "$base"
+    buildah "${store[@]}" commit --rm "$base" localhost/flomd-jdk
 
     lent=(--volume "$repository:/repository:ro")
-    for folder in "$maven" "$build_java" /usr/share/java /etc/maven /etc/java-*; do
+    for folder in "$maven" "$build_java" /usr/share/java /etc/maven /etc/java-* /etc/ssl/certs; do
         if [ -d "$folder" ]; then lent+=(--volume "$folder:$folder:ro"); fi
     done
+    [ "$image_java" = "$build_java" ] || lent+=(--volume "$image_java:$image_java:ro")
     buildah "${store[@]}" bud --isolation chroot --format docker --pull-never "${lent[@]}" \
         --build-arg BUILD_IMAGE=localhost/flomd-build --build-arg RUN_IMAGE=localhost/flomd-run \
+        --build-arg JDK_IMAGE=localhost/flomd-jdk \
         --build-arg MAVEN_FLAGS="-o -Dmaven.repo.local=/repository" --build-arg REVISION="${REVISION:-unknown}" \
         -t localhost/flomd .
 } >"$work/build.log" 2>&1 || { tail -40 "$work/build.log" >&2; exit 1; }

@@ -6,6 +6,7 @@
 # Usage, as root: src/test/scripts/image-run.sh root command…
 # IMAGE_CONFIG is a directory to mount as /config.
 # IMAGE_CGROUPS is a colon-separated list of cgroup directories that the command joins.
+# IMAGE_TMP=ro makes /tmp read-only. IMAGE_WORKDIR replaces the working directory /opt/flomd.
 # JAVA_OPTS is passed to the command.
 set -euo pipefail
 root=$1
@@ -19,7 +20,7 @@ exec ${IMAGE_NETNS:+nsenter --net=/run/netns/$IMAGE_NETNS} unshare --mount --pid
     shift
     mount --bind "$root" "$root"
     if [ -n "${IMAGE_CONFIG-}" ]; then mount --bind -o ro "$IMAGE_CONFIG" "$root/config"; fi
-    mount -t tmpfs -o size=64m,mode=1777 tmp "$root/tmp"
+    mount -t tmpfs -o "size=128m,mode=1777,${IMAGE_TMP:-rw}" tmp "$root/tmp"
     mount -t proc proc "$root/proc"
     mount --rbind /sys "$root/sys"
     mount -t tmpfs -o size=64k,mode=755 dev "$root/dev"
@@ -30,6 +31,6 @@ exec ${IMAGE_NETNS:+nsenter --net=/run/netns/$IMAGE_NETNS} unshare --mount --pid
     ln -s /proc/self/fd "$root/dev/fd"
     mount -o remount,bind,ro "$root"
     exec chroot "$root" setpriv --reuid 10001 --regid 10001 --clear-groups --inh-caps=-all --ambient-caps=-all \
-        --bounding-set=-all --no-new-privs env -i --chdir=/opt/flomd JAVA_HOME=/opt/java/openjdk \
+        --bounding-set=-all --no-new-privs env -i --chdir="${IMAGE_WORKDIR:-/opt/flomd}" JAVA_HOME=/opt/java/openjdk \
         PATH=/opt/java/openjdk/bin:/usr/local/bin:/usr/bin:/bin ${JAVA_OPTS:+JAVA_OPTS="$JAVA_OPTS"} "$@"
 ' image-run "$root" "$@"

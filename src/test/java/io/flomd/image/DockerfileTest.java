@@ -19,6 +19,15 @@ class DockerfileTest {
         assertThat(first("(?m)^ARG VERSION=(\\S+)$", "Dockerfile")).isEqualTo(project);
     }
 
+    /** A tag without a distribution moves to each new release of Ubuntu, whose tools can behave differently. */
+    @Test
+    void baseImagesNameTheirDistribution() throws IOException {
+        assertThat(Files.readAllLines(Path.of("Dockerfile")))
+                .filteredOn(line -> line.matches("ARG \\w+_IMAGE=.*"))
+                .isNotEmpty()
+                .allMatch(line -> line.endsWith("-noble"));
+    }
+
     @Test
     void runsAsNumericUser() throws IOException {
         assertThat(first("(?m)^USER (\\S+)$", "Dockerfile")).isEqualTo("10001:10001");

@@ -1,6 +1,7 @@
 package io.flomd.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.flomd.network.Host;
 import io.flomd.network.NetworkNamespaces;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -111,6 +114,12 @@ class ImageIT {
                         client, "flom", "-A", GROUP, "-d", "0", "-D", "20", "-r", "b", "--", "echo", "by", "multicast"))
                 .isEqualTo(new BuiltImage.Run(0, "by multicast\nstatus 0"));
 
+        // An init container copies flom with its own runtime, and it may run twice.
+        String copy = "cp -R /opt/flom/. /tmp && ";
+        String job = "JAVA_HOME=/missing FLOM_JAVA_OPTS=-Xshare:on /tmp/bin/flom -a 10.77.9.1 -r c -- echo by a copy";
+        assertThat(image.run(client, "sh", "-c", copy + copy + job))
+                .isEqualTo(new BuiltImage.Run(0, "by a copy\nstatus 0"));
+
         ProcessHandle java = BuiltImage.processOne(service);
         assertThat(Files.readString(Path.of("/proc", Long.toString(java.pid()), "maps")))
                 .as("its class archive is used")
@@ -139,6 +148,25 @@ class ImageIT {
                 "for file in /x /opt/flomd/x /opt/flomd/lib/x /config/x /var/x /tmp/x; do (: >$file) 2>/dev/null && echo $file; done; id -u; id -g";
         BuiltImage.Run run = image.run(server, "sh", "-c", attempts);
         assertThat(run.output()).isEqualTo("/tmp/x\n10001\n10001\nstatus 0");
+    }
+
+    /** The image runs on other processors than the one that has built it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/opt/flomd/flomd", "/opt/flomd/lib/flom"})
+    void aotCacheContainsNoMachineCode(String base) {
+        assumeTrue(image.run(server, "test", "-f", base + ".aot").status() == 0, "the image's Java has no AOT cache");
+        BuiltImage.Run run = image.run(
+                server,
+                "java",
+                "-XX:+UseSerialGC",
+                "-XX:AOTMode=on",
+                "-XX:AOTCache=" + base + ".aot",
+                "-Xlog:aot+codecache+init",
+                "-cp",
+                base + ".jar",
+                "-version");
+        assertThat(run.status()).as(run.output()).isZero();
+        assertThat(run.output()).doesNotContainPattern("Loaded [1-9]\\d* AOT code entries");
     }
 
     @Test

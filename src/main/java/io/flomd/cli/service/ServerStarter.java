@@ -82,7 +82,8 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
             throw failure("several servers are specified, and a temporary server cannot replace a cluster", null);
         }
         if (OwnRuntime.isInUse()) {
-            throw failure("flom's own Java runtime cannot run a server; start flomd, and specify it with -a HOST", null);
+            throw failure(
+                    "flom's own Java runtime cannot run a server; start flomd, and specify it with -a HOST", null);
         }
         Path jar = jar();
         if (jar == null) {
