@@ -63,7 +63,7 @@ done
 median() { sort -n "$work/$1.micros" | sed -n "$(((runs + 1) / 2))p"; }
 percent() { echo "$(($(median "$1") * 100 / $(median "$2")))% of $2"; }
 
-echo "installed: $("$java" --version | sed -n 1p); tarball: $("$work/flom/runtime/bin/java" --version | sed -n 1p)"
+echo "installed: $("$java" --full-version); tarball: $("$work/flom/runtime/bin/java" --full-version)"
 for variant in "${variants[@]}"; do
     echo "$variant: median $(($(median "$variant") / 1000)) ms of $runs runs, $(percent "$variant" hello)"
 done
