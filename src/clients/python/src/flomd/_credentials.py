@@ -16,8 +16,20 @@ _TOKEN = re.compile("[!-~]+")
 def clean_token(text: str) -> str:
     token = text.removeprefix("\ufeff").strip()
     if not _TOKEN.fullmatch(token):
-        raise ValueError("the token must consist of visible ASCII characters; if its file is UTF-16, save it as UTF-8")
+        raise ValueError(f"the token is invalid: {_fault(token)}; expected only the token, in visible ASCII characters")
     return token
+
+
+def _fault(token: str) -> str:
+    if not token:
+        return "it is empty"
+    if "\0" in token:
+        return "it contains NUL characters (if its file is UTF-16, save it as UTF-8)"
+    if "\n" in token or "\r" in token:
+        return "it has several lines"
+    if " " in token or "\t" in token:
+        return "it has several words (a name belongs only in the server's clients file)"
+    return "it contains a control character or a non-ASCII character (if its file is UTF-16, save it as UTF-8)"
 
 
 def trusting(ca_file: str | os.PathLike[str]) -> ssl.SSLContext:

@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.text.TextFileDecoder;
+import io.flomd.text.TokenText;
 import io.flomd.wire.ReturnCode;
 import io.flomd.wire.TokenLines;
 import java.io.IOException;
@@ -25,12 +26,23 @@ public record ClientToken(@Nullable Path caCertificate, Supplier<String> token) 
 
     /** Returns credentials whose token is read from a file. Whitespace around it is ignored. */
     public static ClientToken ofFile(@Nullable Path caCertificate, Path tokenFile) {
-        return new ClientToken(caCertificate, () -> {
-            try (InputStream in = Files.newInputStream(tokenFile)) {
-                return TextFileDecoder.of(in.readNBytes(TokenLines.MAX_BYTES));
-            } catch (IOException e) {
-                throw new FlomException(ReturnCode.INVALID_OPTION, "the token file cannot be read: " + e, e);
-            }
-        });
+        return new ClientToken(caCertificate, () -> read(tokenFile));
+    }
+
+    private static String read(Path file) {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(TokenLines.MAX_BYTES + 1);
+        } catch (IOException e) {
+            throw new FlomException(ReturnCode.INVALID_OPTION, "the token file cannot be read: " + e, e);
+        }
+        String token = TokenText.stripped(TextFileDecoder.of(bytes));
+        String problem = bytes.length > TokenLines.MAX_BYTES
+                ? "it has more than " + TokenLines.MAX_BYTES + " bytes"
+                : TokenText.problem(token);
+        if (problem != null) {
+            throw new FlomException(ReturnCode.INVALID_OPTION, "the token file " + file + " is invalid: " + problem);
+        }
+        return token;
     }
 }

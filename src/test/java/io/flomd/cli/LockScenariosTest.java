@@ -566,7 +566,10 @@ class LockScenariosTest {
                     .hasMessageContaining(" answered with HTTP status 401: ");
             assertThatThrownBy(() -> client.takeOver(LockRequest.ofText("/batch"), URI.create(url), token))
                     .isInstanceOf(IllegalArgumentException.class);
-            HeldLock lock = client.takeOver(request, URI.create(url + "/"), token.strip());
+            assertThatThrownBy(() -> client.takeOver(request, URI.create(url), "s3cret\ns3cret"))
+                    .hasMessageContaining("several lines")
+                    .hasMessageNotContaining("s3cret");
+            HeldLock lock = client.takeOver(request, URI.create(url + "/"), token + "\n");
             assertThat(running.run().get(60, TimeUnit.SECONDS).err()).contains("site is down");
             assertThat(lock.token()).hasValue(Long.parseLong(token("/batch")));
             assertThat(waiting).isNotDone();

@@ -15,6 +15,7 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.Output;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.SystemRequirements;
+import io.flomd.text.TokenText;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsIdentity;
 import java.io.IOException;
@@ -213,8 +214,8 @@ class ShowCommandTest {
                     .isEqualTo(new CommandRun(
                             99,
                             "",
-                            "flom: the value of FLOM_TOKEN is not a valid token: it contains a space, a line break or a non-ASCII"
-                                    + " character\n"));
+                            "flom: the value of FLOM_TOKEN is not a valid token: " + TokenText.problem(token) + "\n"));
+            assertThat(run.err()).doesNotContain("secr");
         }
         assertThat(requests).isEmpty();
     }

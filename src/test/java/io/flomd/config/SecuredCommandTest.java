@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs flom against a server with tokens, a service name, and its Actuator endpoints at the root. */
 @Tag("slow")
@@ -103,6 +105,25 @@ class SecuredCommandTest {
                 .isZero();
         assertThat(flom(server, "", show + tokenFile(SecuredServer.TOKEN)).err())
                 .contains("lacks the required role");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', it is empty",
+        "web1 s3cret, it has several words",
+        "'s3cret\ns3cret', it has several lines",
+        "s3cret\u00e9, it contains a control character or a non-ASCII"
+    })
+    void namesTokenFileAndItsFaultOnBothPorts(String content, String fault) throws IOException {
+        for (String action :
+                new String[] {" -a" + server.address() + " -- true", " --show --show-url=" + server.url("https")}) {
+            CommandRun run = flom(server, "", tokenFile(content) + action);
+
+            assertThat(run.exitStatus()).isEqualTo(99);
+            assertThat(run.err())
+                    .contains(home.resolve("token") + " is invalid: " + fault)
+                    .doesNotContain("s3cret");
+        }
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.flomd.client.FlomException;
 import io.flomd.client.ServerAddress;
 import io.flomd.http.HttpCall;
 import io.flomd.text.EscapedText;
+import io.flomd.text.TokenText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -186,7 +187,7 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
      */
     private Answer ask(List<ServiceUrl> addresses, String method, String path, String type, boolean asOperator)
             throws CommandFailure {
-        String given = checked(settings.token, "the value of " + SettingsReader.TOKEN_VARIABLE);
+        String given = tokenOfVariable(settings.token);
         String file = settings.tokenFile;
         Answer answer = ask(addresses, method, path, type, given, asOperator || file != null);
         boolean needsToken = answer.isRefused() || (asOperator && method.equals("GET"));
@@ -208,11 +209,9 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
                 .toList();
     }
 
-    private static @Nullable String tokenIn(String file) throws CommandFailure {
+    private static String tokenIn(String file) throws CommandFailure {
         try {
-            return checked(
-                    ClientToken.ofFile(null, Path.of(file)).token().get().strip(),
-                    "the content of " + EscapedText.of(file));
+            return ClientToken.ofFile(null, Path.of(file)).token().get();
         } catch (FlomException e) {
             throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
         }
@@ -348,13 +347,14 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
                 + DEFAULT_PORT;
     }
 
-    private static @Nullable String checked(String token, String origin) throws CommandFailure {
+    private static @Nullable String tokenOfVariable(String token) throws CommandFailure {
         if (token.isEmpty()) {
             return null;
         }
-        if (!token.matches("[!-~]+")) {
-            throw CommandFailure.error("flom: " + origin
-                    + " is not a valid token: it contains a space, a line break or a non-ASCII character");
+        String problem = TokenText.problem(token);
+        if (problem != null) {
+            throw CommandFailure.error(
+                    "flom: the value of " + SettingsReader.TOKEN_VARIABLE + " is not a valid token: " + problem);
         }
         return token;
     }

@@ -4,6 +4,7 @@ import io.flomd.client.ClientToken;
 import io.flomd.client.FlomException;
 import io.flomd.client.transport.TcpTransport;
 import io.flomd.text.EscapedText;
+import io.flomd.text.TokenText;
 import io.flomd.wire.ReturnCode;
 import io.flomd.wire.TokenLines;
 import java.io.IOException;
@@ -35,17 +36,15 @@ record TokenExchange(Supplier<String> token) {
     private String current() {
         String text;
         try {
-            // A token that was read from a file may begin with a byte order mark.
-            text = token.get().replace("\uFEFF", "").strip();
+            text = TokenText.stripped(token.get());
         } catch (RuntimeException e) {
             throw e instanceof FlomException known
                     ? known
                     : new FlomException(ReturnCode.INVALID_OPTION, "the token is not available: " + e, e);
         }
-        if (!text.matches("[!-~]+")) {
-            throw new FlomException(
-                    ReturnCode.INVALID_OPTION,
-                    "the token must consist of visible ASCII characters; if its file is UTF-16, save it as UTF-8");
+        String problem = TokenText.problem(text);
+        if (problem != null) {
+            throw new FlomException(ReturnCode.INVALID_OPTION, "the token is invalid: " + problem);
         }
         return text;
     }

@@ -11,6 +11,7 @@ import io.flomd.client.lease.LeaseSession.Reserved;
 import io.flomd.client.transport.Times;
 import io.flomd.http.HttpCall;
 import io.flomd.text.EscapedText;
+import io.flomd.text.TokenText;
 import io.flomd.wire.ReturnCode;
 import java.io.IOException;
 import java.net.URI;
@@ -24,6 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record TakeOver(
         URI service, @Nullable String token, @Nullable SSLContext tls, LeaseDriver lease) {
+    /** Checks the token, because the JDK's message for an invalid header would quote it. */
+    public TakeOver {
+        if (token != null) {
+            token = TokenText.stripped(token);
+            String problem = TokenText.problem(token);
+            if (problem != null) {
+                throw new FlomException(ReturnCode.INVALID_OPTION, "the operator token is invalid: " + problem);
+            }
+        }
+    }
+
     /**
      * Validates a take-over.
      *

@@ -2,6 +2,7 @@ package io.flomd.web.credential;
 
 import io.flomd.access.AccessSubject;
 import io.flomd.text.TextFileDecoder;
+import io.flomd.text.TokenText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -212,20 +213,25 @@ public record Tokens(List<Source> sources, @Nullable NamedClients clients, Accep
 
         private void read(CompletableFuture<String> found) {
             String text = "";
-            String now = "a token must have 16 to 256 visible ASCII characters";
+            String now;
             try (InputStream in = Files.newInputStream(path)) {
                 byte[] bytes = in.readNBytes(MAX_FILE + 1);
-                String stripped = TextFileDecoder.of(bytes).strip();
-                if (bytes.length <= MAX_FILE
-                        && Tokens.Source.TOKEN.matcher(stripped).matches()) {
-                    text = stripped;
-                    now = "";
-                }
+                String stripped = TokenText.stripped(TextFileDecoder.of(bytes));
+                now = bytes.length > MAX_FILE ? "it has more than " + MAX_FILE + " bytes" : problemOf(stripped);
+                text = now.isEmpty() ? stripped : "";
             } catch (IOException | RuntimeException e) {
                 now = e.toString();
             }
             note(text, now);
             found.complete(text);
+        }
+
+        private static String problemOf(String text) {
+            if (Tokens.Source.TOKEN.matcher(text).matches()) {
+                return "";
+            }
+            String problem = TokenText.problem(text);
+            return problem != null ? problem : "it has " + text.length() + " characters; expected 16 to 256";
         }
 
         private synchronized void note(String text, String now) {

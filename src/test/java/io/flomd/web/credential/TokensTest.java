@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -59,6 +60,21 @@ class TokensTest {
     private static List<Role> allowed(Role role) {
         Caller caller = new Caller("x", "192.0.2.1", 4711, Set.of(role), () -> "x");
         return Stream.of(Role.values()).filter(caller::may).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', it is empty",
+        "web1 s3cret-of-the-tests, it has several words",
+        "s3cret, it has 6 characters; expected 16 to 256"
+    })
+    void logsFaultOfTokenFileWithoutItsContent(String content, String fault, CapturedOutput output) throws Exception {
+        Path file = Files.writeString(directory.resolve("token"), content);
+        assertThat(Tokens.Source.ofFile(Role.OPERATOR, file).token().get().join())
+                .isEmpty();
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(output).contains(file + " contains no valid operator token: " + fault));
+        assertThat(output).doesNotContain("s3cret", "UTF-16");
     }
 
     @Test
