@@ -156,7 +156,7 @@ class Transport {
     const token = (typeof this.#token === 'function' ? await this.#token() : this.#token)?.trim();
     if (token && !/^[!-~]+$/.test(token))
       throw new TypeError(
-        'the token must consist of visible ASCII characters; if its file is UTF-16, save it as UTF-8',
+        `the token is invalid: ${tokenFault(token)}; expected only the token, in visible ASCII characters`,
       );
     return token;
   }
@@ -178,3 +178,11 @@ class Transport {
 }
 
 exports.Transport = Transport;
+
+/** @param {string} token */
+function tokenFault(token) {
+  if (token.includes('\0')) return 'it contains NUL characters (if its file is UTF-16, save it as UTF-8)';
+  if (/[\r\n]/.test(token)) return 'it has several lines';
+  if (/[ \t]/.test(token)) return "it has several words (a name belongs only in the server's clients file)";
+  return 'it contains a control character or a non-ASCII character (if its file is UTF-16, save it as UTF-8)';
+}
