@@ -100,6 +100,9 @@ class SecurityGuideIT {
         awaitProgress("http:");
 
         run(guide.get(Block.CERTIFICATE) + guide.get(Block.TOKEN) + guide.get(Block.TRANSITION));
+        assertThat(run("test -L /var/lib/flomd; cd /var/lib/flomd/tls; stat -c %a . host.key clients")
+                        .lines())
+                .containsExactly("700", "600", "600");
         awaitProgress("http:");
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(run(guide.get(Block.LIST)))
