@@ -13,7 +13,9 @@ spec:
   # Java refuses a certificate without a subject.
   commonName: {{ include "flomd.fullname" . | quote }}
   dnsNames:
-    {{- include "flomd.hostNames" . | replace "${FLOM_CLUSTER_NODE}" "*" | fromYamlArray | toYaml | nindent 4 }}
+    {{- range include "flomd.hostNames" . | fromYamlArray }}
+    - {{ replace "${FLOM_CLUSTER_NODE}" "*" . | toYaml }}
+    {{- end }}
   # The helm test pod uses this certificate as its client certificate.
   usages:
     - digital signature
