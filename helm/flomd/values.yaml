@@ -30,6 +30,8 @@ cluster:
   majorityWaitSeconds: 3600
   # -- Keeps the volumes when the release or its StatefulSet is deleted.
   keepVolumes: true
+  # -- Stops a persistent single server for a backup or a restore. The container `paused` then has its volume.
+  paused: false
   # -- Size of each pod's volume. To resize it later, follow the FlomdDiskNearFull runbook.
   storage: 4Gi
   # -- Storage class of the volumes. Use fast disks, because every lock waits for a write.
@@ -97,6 +99,10 @@ discovery:
   # -- Host interface on which to join the group. Set it, because the default is all interfaces, including those of
   # other pods.
   networkInterface: ""
+  # -- Address that replies announce: `interface` (the host's address in each client's network), `hostIP`, or an IP
+  # address or host name. If empty, a new release uses `interface`, unless it has `tokens.existingSecret`. A release
+  # that announces `hostIP` keeps it.
+  advertisedAddress: ""
 
 service:
   # -- TCP port for lock clients.

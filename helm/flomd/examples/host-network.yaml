@@ -1,4 +1,7 @@
-# A single server with host networking. External clients discover it by multicast.
+# A persistent single server with host networking. External clients discover it by multicast.
+cluster:
+  enabled: true
+  nodes: 1
 discovery:
   mode: hostNetwork
   # Give the clients the same name, as ServiceName in flom.conf.

@@ -9,6 +9,7 @@ cluster.port: 28016
 cluster.secretName: ''
 cluster.majorityWaitSeconds: 3600
 cluster.keepVolumes: true
+cluster.paused: false
 cluster.storage: 4Gi
 cluster.storageClass: ''
 image.registry: ''
@@ -32,6 +33,7 @@ discovery.serviceName: ''
 discovery.multicastAddress: 239.255.0.1
 discovery.multicastPort: 28015
 discovery.networkInterface: ''
+discovery.advertisedAddress: ''
 service.lockPort: 28015
 service.httpPort: 8080
 service.managementPort: 0

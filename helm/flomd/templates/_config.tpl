@@ -26,6 +26,10 @@
 {{- if include "flomd.hostNetwork" . -}}
 {{- $_ := set $discovery "enabled" true -}}
 {{- with .Values.discovery.serviceName -}}{{- $_ := set $discovery "service-name" . -}}{{- end -}}
+{{- $advertised := include "flomd.advertised" . -}}
+{{- if ne $advertised "hostIP" -}}
+{{- $_ := set $discovery "advertised-address" (ternary "" $advertised (eq $advertised "interface")) -}}
+{{- end -}}
 {{- $_ := set $daemon "multicast-address" .Values.discovery.multicastAddress -}}
 {{- $_ := set $daemon "multicast-port" (int .Values.discovery.multicastPort) -}}
 {{- $_ := set $network "network-interface" .Values.discovery.networkInterface -}}
@@ -40,7 +44,7 @@
 {{- $cluster = dict
     "members" $members
     "port" (int .Values.cluster.port)
-    "listen-address" (ternary "${FLOM_DISCOVERY_ADVERTISED_ADDRESS}" "0.0.0.0" (eq .Values.discovery.mode "hostNetwork"))
+    "listen-address" (ternary (printf "${%s}" (include "flomd.hostIpVariable" .)) "0.0.0.0" (eq .Values.discovery.mode "hostNetwork"))
     "data-directory" "/var/lib/flomd/node" -}}
 {{- end -}}
 {{- $tls := dict -}}

@@ -29,7 +29,7 @@ spec:
     {{- toYaml . | nindent 4 }}
   {{- end }}
   terminationGracePeriodSeconds: {{ add .Values.terminationGracePeriodSeconds $majorityWait }}
-  {{- with .Values.initContainers }}
+  {{- with concat .Values.initContainers (include "flomd.initContainers" . | fromYamlArray) }}
   initContainers:
     {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -22,8 +22,7 @@
       key: secret
 {{- end }}
 {{- if include "flomd.hostNetwork" . }}
-# Discovery replies announce the host's address.
-- name: FLOM_DISCOVERY_ADVERTISED_ADDRESS
+- name: {{ include "flomd.hostIpVariable" . }}
   valueFrom:
     fieldRef:
       fieldPath: status.hostIP
@@ -31,6 +30,20 @@
 {{- with .Values.javaOpts }}
 - name: JAVA_OPTS
   value: {{ . | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* The chart's init containers, as a list. While one runs, the volume is mounted and the server is stopped. */}}
+{{- define "flomd.initContainers" -}}
+{{- if .Values.cluster.paused }}
+- name: paused
+  image: {{ include "flomd.image" . | quote }}
+  imagePullPolicy: {{ .Values.image.pullPolicy }}
+  # It never succeeds, because Kubernetes would then start the server.
+  command: [sh, -c, "trap 'kill $!' TERM; sleep infinity & wait; exit 1"]
+  securityContext: {{ toJson .Values.securityContext }}
+  resources: {{ toJson .Values.resources }}
+  volumeMounts: [{name: data, mountPath: /var/lib/flomd}]
 {{- end }}
 {{- end -}}
 

@@ -5,7 +5,7 @@ flom.daemon.multicast-address: set discovery.multicastAddress instead
 flom.daemon.multicast-port: set discovery.multicastPort instead
 flom.discovery.enabled: set discovery.mode instead
 flom.discovery.service-name: set discovery.serviceName instead
-flom.discovery.advertised-address: set discovery.mode hostNetwork instead, which advertises the node's address
+flom.discovery.advertised-address: set discovery.advertisedAddress instead
 flom.network.network-interface: set discovery.networkInterface instead
 flom.http.allowed-hosts: set allowedHosts instead
 server.port: set service.httpPort instead
@@ -71,6 +71,16 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
   {{- else if not (include "flomd.hostNetwork" $) -}}
     {{- fail (printf "discovery.serviceName: %s has no effect without multicast discovery. Set discovery.mode to hostNetwork, or remove the name" .) -}}
   {{- end -}}
+{{- end -}}
+{{- with .Values.discovery.advertisedAddress -}}
+  {{- if not (regexMatch "^(interface|hostIP|[-A-Za-z0-9]+([.][-A-Za-z0-9]+)+|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{1,4})$" .) -}}
+    {{- fail (printf "discovery.advertisedAddress: %q is invalid. Use interface, hostIP, an IP address or a host name with its domain" .) -}}
+  {{- else if not (include "flomd.hostNetwork" $) -}}
+    {{- fail (printf "discovery.advertisedAddress: %s has no effect without multicast discovery. Set discovery.mode to hostNetwork, or remove the address" .) -}}
+  {{- end -}}
+{{- end -}}
+{{- if and .Values.cluster.paused (or (not .Values.cluster.enabled) (include "flomd.replicated" .)) -}}
+{{- fail "cluster.paused: true is allowed only for a persistent single server (cluster.enabled with cluster.nodes 1). A cluster has its own backup procedure in the chart's README" -}}
 {{- end -}}
 {{- if and .Values.ingress.enabled (not .Values.ingress.host) -}}
 {{- fail "ingress.host: must not be empty. Set it to a host name, such as locks.example.com" -}}

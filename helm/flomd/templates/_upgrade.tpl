@@ -23,15 +23,40 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
       (eq (empty $old.spec.volumeClaimTemplates) (not $.Values.cluster.enabled)) -}}
   {{- if and $ofRelease $updated $.Values.cluster.enabled -}}
     {{- include "flomd.refuseOtherVolumes" (dict "root" $ "claim" (first $old.spec.volumeClaimTemplates).spec) -}}
+    {{- if and (gt (int $old.spec.replicas) 1) (eq (mul $.Values.replicaCount $.Values.cluster.nodes) 1) -}}
+      {{- include "flomd.refuseLoneNode" (dict "root" $ "replicas" (int $old.spec.replicas)) -}}
+    {{- end -}}
     {{- if ne (get ($old.metadata.annotations | default dict) "checksum/rollout") $checksum -}}
       {{- include "flomd.refuseRollout" (dict "root" $ "replicas" (int $old.spec.replicas)) -}}
     {{- end -}}
   {{- end -}}
   {{- if and $ofRelease (not $updated) -}}
     {{- $command := printf "kubectl -n %s delete %s %s --cascade=foreground" $.Release.Namespace (lower $kind) $old.metadata.name -}}
-    {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. Delete it first, which releases all of its clients' locks: %s" $kind $old.metadata.name $name $command) -}}
+    {{- $isInMemory := and (eq $kind "StatefulSet") (eq $old.metadata.name $name) $.Values.cluster.enabled -}}
+    {{- $advice := ternary "Keep it in memory with --set cluster.enabled=false, or delete" "Delete" $isInMemory -}}
+    {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. %s it first, which releases all of its clients' locks: %s" $kind $old.metadata.name $name $advice $command) -}}
   {{- end -}}
 {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Refuses to shrink to one pod while others are members. A removed node is not ready. Takes (dict "root" $ "replicas" CURRENT). */}}
+{{- define "flomd.refuseLoneNode" -}}
+{{- range $ordinal := untilStep 1 .replicas 1 -}}
+  {{- $podName := printf "%s-%d" (include "flomd.fullname" $.root) $ordinal -}}
+  {{- if include "flomd.isReady" (list $.root $podName) -}}
+    {{- fail (printf "cluster.nodes: 1 would leave no majority, because %s is still a ready member. Set cluster.nodes to %d, or first remove the other nodes from the cluster" $podName $.replicas) -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* "true" if a pod is ready. Takes (list $ NAME). */}}
+{{- define "flomd.isReady" -}}
+{{- $podName := last . -}}
+{{- $ := first . -}}
+{{- $pod := lookup "v1" "Pod" $.Release.Namespace $podName -}}
+{{- range dig "status" "conditions" list $pod -}}
+  {{- if and (eq .type "Ready") (eq .status "True") -}}true{{- end -}}
 {{- end -}}
 {{- end -}}
 
@@ -72,12 +97,7 @@ Argument: (dict "root" $ "replicas" CURRENT).
 {{- $ignored := list -}}
 {{- range $ordinal := until $nodes -}}
   {{- $podName := printf "%s-%d" $name $ordinal -}}
-  {{- $pod := lookup "v1" "Pod" $.Release.Namespace $podName -}}
-  {{- $isReady := false -}}
-  {{- range dig "status" "conditions" list $pod -}}
-    {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) -}}
-  {{- end -}}
-  {{- if $isReady -}}
+  {{- if include "flomd.isReady" (list $ $podName) -}}
     {{- $ready = add1 $ready -}}
     {{- $highest = $ordinal -}}
     {{- $ignored = $unready -}}

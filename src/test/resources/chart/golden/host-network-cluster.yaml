@@ -41,7 +41,7 @@ data:
         operator-token-file: /etc/flomd/tokens/operator-token
       cluster:
         data-directory: /var/lib/flomd/node
-        listen-address: ${FLOM_DISCOVERY_ADVERTISED_ADDRESS}
+        listen-address: ${FLOMD_HOST_IP}
         members:
         - flomd-0=flomd-0.flomd-nodes.locking.svc.cluster.local
         - flomd-1=flomd-1.flomd-nodes.locking.svc.cluster.local
@@ -53,6 +53,7 @@ data:
         unicast-address: 0.0.0.0
         unicast-port: 28015
       discovery:
+        advertised-address: ""
         enabled: true
         service-name: locks.example.com
       http:
@@ -256,7 +257,7 @@ spec:
                 secretKeyRef:
                   key: secret
                   name: flomd-nodes
-            - name: FLOM_DISCOVERY_ADVERTISED_ADDRESS
+            - name: FLOMD_HOST_IP
               valueFrom:
                 fieldRef:
                   fieldPath: status.hostIP

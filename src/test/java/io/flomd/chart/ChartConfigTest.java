@@ -74,9 +74,10 @@ class ChartConfigTest {
     }
 
     @Test
-    void advertisesHostAddressInHostNetworkMode(CapturedOutput output) throws Exception {
+    void advertisesHostIpWhenSelected(CapturedOutput output) throws Exception {
         SystemRequirements.requireInterfaceLo();
-        RenderedChart chart = Chart.render("host-network");
+        RenderedChart chart = Chart.renderValues(
+                "discovery: {mode: hostNetwork, serviceName: locks.example.com, advertisedAddress: hostIP}");
         try (ConfigurableApplicationContext context =
                 ChartService.start(chart, directory, "--flom.network.network-interface=lo")) {
             Environment environment = context.getEnvironment();

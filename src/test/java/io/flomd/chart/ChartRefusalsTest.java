@@ -135,7 +135,12 @@ class ChartRefusalsTest {
             config: {flom: {daemon: {multicast_port: 1}}}        | config.flom.daemon.multicast-port: cannot be set here; set discovery.multicastPort
             config: {flom: {daemon: {multicast-address: 239.1.1.1}}} | config.flom.daemon.multicast-address: cannot be set here; set discovery.multicastAddress
             config: {flom: {discovery: {enabled: true}}}         | config.flom.discovery.enabled: cannot be set here; set discovery.mode
-            config: {flom: {discovery: {advertised-address: a}}} | config.flom.discovery.advertised-address: cannot be set here; set discovery.mode hostNetwork
+            config: {flom: {discovery: {advertised-address: a}}} | config.flom.discovery.advertised-address: cannot be set here; set discovery.advertisedAddress
+            discovery: {mode: hostNetwork, advertisedAddress: hostip} | discovery.advertisedAddress: "hostip" is invalid
+            discovery: {mode: hostNetwork, advertisedAddress: "192.0.2.1:28015"} | Use interface, hostIP, an IP address or a host name
+            discovery: {advertisedAddress: hostIP} | discovery.advertisedAddress: hostIP has no effect
+            cluster: {paused: true, nodes: 1} | cluster.paused: true is allowed only for a persistent single server
+            cluster: {paused: true, enabled: true} | cluster.paused: true is allowed only for a persistent single server
             config: {flom: {network: {networkInterface: a}}}     | config.flom.network.network-interface: cannot be set here; set discovery.networkInterface
             config: {flom: {http: {allowedHosts: a}}}            | config.flom.http.allowed-hosts: cannot be set here; set allowedHosts
             config: {server: {port: 1}}                          | config.server.port: cannot be set here; set service.httpPort

@@ -26,6 +26,8 @@ class HelmUpgradeIT {
     private static final String EARLIER = "3db6ca8";
     /** The commit of the first release that supports clusters. Nodes of that release do not have table levels. */
     private static final String FIRST = "b0aaaf1";
+    /** The last release whose chart always announces the host IP. */
+    private static final String ALWAYS_HOST_IP = "b342fa7";
 
     private static final String OPTIONS = " --disable-openapi-validation ";
 
@@ -115,6 +117,38 @@ class HelmUpgradeIT {
         succeed(commands.substring(switchedOff));
         assertThat(replicas()).isEqualTo(3);
         assertThat(api.objects().get("StatefulSet/flomd").toString()).contains(":NEW-TAG");
+    }
+
+    /** Certificates and firewalls of such a release may allow no other address. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--reuse-values",
+                "--reset-then-reuse-values",
+                "-f OLD",
+                "-f helm/flomd/examples/host-network.yaml --set cluster.enabled=false"
+            })
+    void keepsAnnouncingHostIpAfterUpgrade(String values) {
+        String old = folder.resolve("helm/flomd/examples/host-network.yaml").toString();
+        String unmonitored = " --set serviceMonitor.enabled=false,prometheusRule.enabled=false";
+        installEarlier(ALWAYS_HOST_IP, "-f " + old + unmonitored);
+        for (int upgrade = 0; upgrade < 2; upgrade++) {
+            assertThat(succeed("helm upgrade flomd helm/flomd" + OPTIONS + values.replace("OLD", old) + unmonitored))
+                    .contains("Replies announce the host IP");
+            assertThat(api.objects().get("StatefulSet/flomd").toString()).contains("FLOM_DISCOVERY_ADVERTISED_ADDRESS");
+        }
+    }
+
+    @Test
+    void securityGuideEndsPlaintext() {
+        succeed(
+                "helm install flomd helm/flomd --set tls.existingSecret=t,tls.clientsSecret=t --set 'config.flom.tls.allow-plaintext={locks,http}'"
+                        + OPTIONS);
+        assertThat(api.objects().get("ConfigMap/flomd").toString()).contains("- locks");
+        succeed(block("src/docs/security.md", "config.flom.tls.allow-plaintext"));
+        succeed("helm upgrade flomd helm/flomd --reset-then-reuse-values" + OPTIONS);
+        assertThat(api.objects().get("ConfigMap/flomd").toString())
+                .contains("allow-plaintext: \"\"", "client-auth: token");
     }
 
     private Object replicas() {

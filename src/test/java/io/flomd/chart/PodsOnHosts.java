@@ -26,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -57,6 +58,12 @@ final class PodsOnHosts implements AutoCloseable {
      * the pod has started.
      */
     PodsOnHosts(RenderedChart chart, Path root, Map<String, Map<String, String>> givenSecrets) throws IOException {
+        this(chart, root, givenSecrets, host -> {});
+    }
+
+    /** @param prepare changes each host before its pod starts */
+    PodsOnHosts(RenderedChart chart, Path root, Map<String, Map<String, String>> givenSecrets, Consumer<Host> prepare)
+            throws IOException {
         this.chart = chart;
         this.givenSecrets = givenSecrets;
         this.set = chart.one(StatefulSet.class);
@@ -65,13 +72,17 @@ final class PodsOnHosts implements AutoCloseable {
         try {
             for (int i = 0; i < set.getSpec().getReplicas(); i++) {
                 String pod = set.getMetadata().getName() + "-" + i;
-                hosts.put(pod, host(pod, NETWORK + (i + 1)));
+                Host host = host(pod, NETWORK + (i + 1));
+                hosts.put(pod, host);
+                prepare.accept(host);
                 start(pod);
             }
             if (set.getSpec().getVolumeClaimTemplates().isEmpty()) {
                 awaitLog("is up after");
             } else {
-                awaitLog("is not participating in its cluster yet");
+                if (names().size() > 1) {
+                    awaitLog("is not participating in its cluster yet");
+                }
                 for (int i = 0; i < names().size(); i++) {
                     publish(names().get(i), NETWORK + (i + 1));
                 }
@@ -164,6 +175,27 @@ final class PodsOnHosts implements AutoCloseable {
     /** Stops a pod and waits for its process to exit. */
     void stop(String pod) {
         processes.get(pod).close();
+    }
+
+    /** Sends SIGTERM to a pod, as Kubernetes does, and waits for its process to exit. */
+    void terminate(String pod) {
+        processes.get(pod).process().toHandle().destroy();
+        processes.get(pod).awaitEnd(START_LIMIT);
+    }
+
+    /**
+     * Returns the command line of {@code flom} with these options, which are separated by spaces, and a shell command.
+     */
+    static String[] flom(String options, String job) {
+        List<String> words = new ArrayList<>(List.of(
+                "env",
+                "FLOM_JAR=" + Path.of("target", "flom.jar").toAbsolutePath(),
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "src/main/scripts/flom",
+                "-d0"));
+        words.addAll(List.of(options.split(" ")));
+        words.addAll(List.of("--", "sh", "-c", job));
+        return words.toArray(String[]::new);
     }
 
     /** Waits until every running pod accepts both lock clients and HTTP clients. */

@@ -23,6 +23,12 @@ class RestrictedProfileTest {
         return Chart.modes();
     }
 
+    @Test
+    void pausedPodMeetsPodSecurityStandard() {
+        RenderedChart chart = Chart.renderValues("cluster: {enabled: true, nodes: 1, paused: true}");
+        assertThat(RestrictedProfile.violations(server(chart))).isEmpty();
+    }
+
     @ParameterizedTest
     @MethodSource("modes")
     void serverPodMeetsPodSecurityStandardUnlessItUsesHostNetwork(String mode) {
@@ -32,9 +38,7 @@ class RestrictedProfileTest {
                 "flomd: host port 28015 TCP",
                 "flomd: host port 28015 UDP",
                 "flomd: host port 8080 TCP");
-        if (mode.equals("host-network")) {
-            assertThat(violations).isEqualTo(ofTheHost);
-        } else if (mode.equals("host-network-cluster")) {
+        if (mode.startsWith("host-network")) {
             assertThat(violations)
                     .containsAll(ofTheHost)
                     .contains("flomd: host port 28016 TCP")

@@ -35,6 +35,7 @@ class RolloutRefusalsTest {
             uRRRu | 5 | replicaCount: 1                  | the highest pod is back before a ready one stops
             uuR   | 3 | replicaCount: 1                  | there is no majority to lose
             R     | 1 | replicaCount: 1                  | one node always interrupts its service
+            Ruu   | 1 | replicaCount: 1                  | all other nodes have been removed
             RRRuu | 3 | replicaCount: 1                  | removed nodes do not count
             uRR   | 3 | replicaCount: 0                  | the cluster is switched off
             uRR   | 3 | updateStrategy: {type: OnDelete} | the operator replaces the pods
@@ -42,6 +43,12 @@ class RolloutRefusalsTest {
             """)
     void acceptsUpgradeThatCannotBreakTheQuorum(String pods, int nodes, String values, String reason) {
         assertThat(upgrade(pods, nodes, values, "").plain()).as(reason).containsKey("StatefulSet/flomd");
+    }
+
+    @Test
+    void refusesToShrinkToOnePodWhileOthersAreMembers() {
+        assertThatThrownBy(() -> upgrade("RuR", 1, "", ""))
+                .hasMessageContaining("flomd-2 is still a ready member. Set cluster.nodes to 3");
     }
 
     @Test

@@ -107,7 +107,7 @@ class SecretsTest {
     @Test
     void issuedCertificateHasTheServiceName() {
         RenderedChart chart = Chart.renderValues(Chart.values("tls") + Chart.values("host-network"));
-        assertThat(chart.one(Certificate.class).getSpec().dnsNames()).contains("locks.example.com");
+        assertThat(chart.one(Certificate.class).getSpec().dnsNames()).contains("locks.example.com", "*.flomd-nodes");
     }
 
     private static RenderedChart renderInCluster(String values, String secrets) {

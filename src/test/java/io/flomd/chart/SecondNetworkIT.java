@@ -1,0 +1,68 @@
+package io.flomd.chart;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.network.Host;
+import io.flomd.network.NetworkNamespaces;
+import io.flomd.testing.SystemRequirements;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the host networking example on a host whose clients are not in the network of its host IP. */
+@Tag("system")
+@Tag("release")
+class SecondNetworkIT {
+    @TempDir
+    private Path root;
+
+    private NetworkNamespaces networks;
+    private Host client;
+
+    @BeforeEach
+    void createClient() {
+        SystemRequirements.requireNamespaces("ip", "ss", "sysctl");
+        networks = new NetworkNamespaces();
+        client = networks.host("client");
+    }
+
+    @AfterEach
+    void removeClient() {
+        if (networks != null) {
+            networks.close();
+        }
+    }
+
+    @Test
+    void clientConnectsToInterfaceThatItsQueryReached() throws IOException {
+        try (PodsOnHosts pods = start("")) {
+            pods.awaitClients();
+            assertThat(connectionsOfJob()).contains("10.80.0.1");
+        }
+    }
+
+    @Test
+    void routedClientConnectsToHostIpWhenThatIsAnnounced() throws IOException {
+        try (PodsOnHosts pods = start("hostIP")) {
+            pods.awaitClients();
+            client.defaultRoute("via", "10.80.0.1");
+            assertThat(connectionsOfJob()).contains(pods.addresses()).doesNotContain("10.80.0.1");
+        }
+    }
+
+    private PodsOnHosts start(String advertised) throws IOException {
+        RenderedChart chart = Chart.renderValues(
+                Chart.values("host-network").replace("eth0", "eth1\n  advertisedAddress: " + advertised));
+        return new PodsOnHosts(
+                chart, root, Map.of(), host -> host.connect("eth1", "10.80.0.1/24", client, "eth0", "10.80.0.2/24"));
+    }
+
+    private String connectionsOfJob() {
+        return client.run(PodsOnHosts.flom("-A 239.255.0.1 --service-name=locks.example.com -r /first", "ss -Htn"));
+    }
+}
