@@ -4,6 +4,9 @@ import io.flomd.access.AccessControl;
 import io.flomd.access.AccessSubject;
 import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LockEngine;
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.LockMode;
+import io.flomd.table.LockTable;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
 import io.flomd.table.model.LeaseKey;
@@ -62,6 +65,31 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
         return engine.isRefusedWhileDraining(lease, 0) ? new Verdict.Draining() : null;
     }
 
+    /** Decides a message about a scheduled job. Returns null if it may be submitted. */
+    public @Nullable Verdict ofJob(AccessSubject subject, JobMessage message) {
+        AcquireRequest lock = new AcquireRequest(message.job(), LockMode.EX, 0, false, true, 0);
+        // A report concerns only the caller's own attempt, and a holder must always be able to finish.
+        if (!message.step().isReport() && !access.allowsLock(subject, lock)) {
+            return denial(subject, lock);
+        } else if (engine.query(LockTable::level) < LockTable.LEVEL_6) {
+            return new Verdict.Unsupported(
+                    "the cluster cannot run jobs once per period until all nodes run flomd 1.2.0 or later"
+                            + " and flom.cluster.max-level allows table level 6");
+        }
+        return message.isPlain() || acceptsJobDetails()
+                ? null
+                : new Verdict.Unsupported("the details of a job require table level 7");
+    }
+
+    /** Whether a job's message may have details, which a node of 1.2.0 could not read in the replicated log. */
+    public boolean acceptsJobDetails() {
+        return engine.query(LockTable::level) >= LockTable.LEVEL_7;
+    }
+
+    private static Verdict denial(AccessSubject subject, AcquireRequest lock) {
+        return subject.hasRemovedToken() ? new Verdict.TokenRemoved() : new Verdict.Denied(lock);
+    }
+
     private @Nullable Verdict refusal(
             AccessSubject subject,
             AcquireRequest request,
@@ -70,7 +98,7 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
             boolean isDraining) {
         for (AcquireRequest lock : request.locks()) {
             if (isNew && !access.allowsLock(subject, lock)) {
-                return subject.hasRemovedToken() ? new Verdict.TokenRemoved() : new Verdict.Denied(lock);
+                return denial(subject, lock);
             }
         }
         String unsupported = engine.whyUnsupported(submitted);

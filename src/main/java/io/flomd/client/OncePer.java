@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * of a period counts for the next one, because schedulers can fire early.
  */
 public final class OncePer {
-    private static final long EARLY_MILLIS = 5_000;
     private static final long MINUTE_MILLIS = 60_000;
 
     private final @Nullable JobPeriod period;
@@ -132,7 +131,7 @@ public final class OncePer {
     /** Returns the first message of a call that begins at this time. */
     JobMessage firstMessage(ResourceName job, long caller, long nowMillis) {
         RunId run = named == null && period != null
-                ? new RunId(period.minutes(), period.boundaryOf(minuteOf(period, nowMillis)), "")
+                ? period.runAt(minuteOf(period, nowMillis))
                 : Objects.requireNonNull(named);
         long overdue = overdueMillis == 0 && period != null ? period.overdueMillis() : overdueMillis;
         return new JobMessage(JobMessage.Step.CHECK, job, period, run, caller, nowMillis, retries, overdue, 0);
@@ -167,15 +166,11 @@ public final class OncePer {
      */
     @Nullable
     String advice(long nowMillis) {
-        JobPeriod safer = period == null || named != null ? null : period.saferFor(minuteOf(period, nowMillis));
-        return safer == null
-                ? null
-                : "this run starts near the end of its period, so a delayed call would use up the next one; if that can happen, let the period begin before the job's earliest call, as in "
-                        + safer;
+        return period == null || named != null ? null : period.adviceFor(minuteOf(period, nowMillis));
     }
 
     private long minuteOf(JobPeriod of, long nowMillis) {
-        long instant = Math.floorDiv(nowMillis + EARLY_MILLIS, 1_000);
+        long instant = JobPeriod.secondOfCall(nowMillis);
         return Math.floorDiv(instant + zoneOf(of).at(instant), 60);
     }
 

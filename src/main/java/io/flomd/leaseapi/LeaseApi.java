@@ -1,6 +1,7 @@
 package io.flomd.leaseapi;
 
 import io.flomd.admission.Admission;
+import io.flomd.admission.JobAnswers;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.web.ApiProblem;
@@ -34,6 +35,8 @@ public final class LeaseApi {
         List<ApiRoute> routes = new ArrayList<>(new LeaseHandlers(engine, clock, parameters, admission).routes());
         routes.addAll(new LeaseLockHandlers(engine, clock, settings, admission, parameters, polls, audit).routes());
         routes.add(new LeaseEvents(engine, settings.bounds(), polls).route());
+        JobAnswers jobs = new JobAnswers(engine, () -> listener.accept(HttpEvent.TOO_MANY_JOBS));
+        routes.addAll(new LeaseJobHandlers(engine, clock, admission, jobs).routes());
         return routes;
     }
 }

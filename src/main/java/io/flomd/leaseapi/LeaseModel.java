@@ -133,6 +133,20 @@ final class LeaseModel {
             @Nullable Long promise,
             @Nullable Long graceMs) {}
 
+    /**
+     * What a caller of a scheduled job is told.
+     *
+     * @param state due, late, running, started, recorded, succeeded, failed or overrun
+     * @param run the name of the caller's period, or its run ID
+     * @param holder the client whose attempt the detail describes
+     */
+    record RunState(
+            String state,
+            String run,
+            String detail,
+            @Nullable String holder,
+            @Nullable String warning) {}
+
     record EndedLease(String session) {}
 
     /** Whether a request would find its lock {@code free} or {@code held}. */

@@ -56,6 +56,13 @@ record LeaseResponses(EngineClock clock) {
         return ApiProblem.of(ProblemType.NOT_READY, "the server is shutting down and grants no locks");
     }
 
+    /** @throws ApiProblem if this node does not know whether the command was applied */
+    static void requireConfirmed(LeaseReply reply) {
+        if (reply.status() == LeaseStatus.UNKNOWN) {
+            throw problem(reply);
+        }
+    }
+
     /** @throws ApiProblem unless the reply says that the lease was opened or renewed */
     static void requireOpen(LeaseReply reply) {
         if (reply.status() != LeaseStatus.OPENED && reply.status() != LeaseStatus.RENEWED) {

@@ -23,6 +23,7 @@ public record JobPeriod(int minutes, int shift) {
             "minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;"
                     + " a beginning may follow, as in hour@:30, day@23:00, week@sun,23:00 or month@15 (up to 28)";
 
+    private static final long EARLY_MILLIS = 5_000;
     private static final int HOUR = 60;
     private static final int DAY = 24 * HOUR;
     private static final int WEEK = 7 * DAY;
@@ -139,6 +140,16 @@ public record JobPeriod(int minutes, int shift) {
                 : shifted - Math.floorMod(shifted - FIRST_MONDAY, minutes);
     }
 
+    /** Returns the second since 1970 for which a call counts. It is a little later, because schedulers fire early. */
+    public static long secondOfCall(long epochMillis) {
+        return Math.floorDiv(epochMillis + EARLY_MILLIS, 1_000);
+    }
+
+    /** Returns the run of the period around this time. */
+    public RunId runAt(long time) {
+        return new RunId(minutes, boundaryOf(time), "");
+    }
+
     /** Returns when the period around this time ends. */
     public long endOf(long time) {
         long boundary = boundaryOf(time);
@@ -167,6 +178,15 @@ public record JobPeriod(int minutes, int shift) {
         return endOf(time) - time > margin
                 ? null
                 : new JobPeriod(minutes, Math.floorMod(shift - margin, Math.min(minutes, SHORTEST_MONTH)));
+    }
+
+    /** Returns advice if a delay would move a call at this time into the next period, and otherwise null. */
+    public @Nullable String adviceFor(long time) {
+        JobPeriod safer = saferFor(time);
+        return safer == null
+                ? null
+                : "this run starts near the end of its period, so a delayed call would use up the next one; if that can happen, let the period begin before the job's earliest call, as in "
+                        + safer;
     }
 
     /** Returns the name of the period with this boundary, in the notation of ISO 8601. */

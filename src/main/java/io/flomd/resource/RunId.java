@@ -11,13 +11,13 @@ package io.flomd.resource;
  * @param name empty for a period
  */
 public record RunId(int minutes, long boundary, String name) {
-    private static final String NAME = "[A-Za-z0-9._:/+=@-]{1,100}";
+    public static final String ALLOWED = "1 to 100 ASCII letters, digits and the characters ._:/+=@-";
+    public static final String NAME = "[A-Za-z0-9._:/+=@-]{1,100}";
 
     /** @throws IllegalArgumentException if the values describe neither a period nor a name */
     public RunId {
         if (minutes == 0 && (boundary != 0 || !name.matches(NAME))) {
-            throw new IllegalArgumentException("'" + name
-                    + "' is not a run ID; expected 1 to 100 ASCII letters, digits and the characters ._:/+=@-");
+            throw new IllegalArgumentException("'" + name + "' is not a run ID; expected " + ALLOWED);
         } else if (minutes != 0
                 && (!name.isEmpty()
                         || boundary != (int) boundary

@@ -27,6 +27,7 @@ public final class ApiMeters implements Consumer<HttpEvent> {
         limit(HttpEvent.TOO_MANY_WRONG_TOKENS, meters, "max-wrong-tokens");
         limit(HttpEvent.TOO_MANY_POLLS, meters, "max-polls");
         limit(HttpEvent.TOO_MANY_STREAMS, meters, "max-event-streams");
+        limit(HttpEvent.TOO_MANY_JOBS, meters, "max-jobs");
         AtomicLong streams = meters.gauge(LockMeters.EVENT_STREAMS);
         counts.put(HttpEvent.STREAM_OPENED, streams::incrementAndGet);
         counts.put(HttpEvent.STREAM_CLOSED, streams::decrementAndGet);

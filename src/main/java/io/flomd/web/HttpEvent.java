@@ -17,6 +17,7 @@ public enum HttpEvent {
     /** A long poll or an event stream of a lease was refused at the limit. */
     TOO_MANY_POLLS,
     TOO_MANY_STREAMS,
+    TOO_MANY_JOBS,
 
     /** The preview of a revocation was omitted because too many locks and requests are involved. */
     PREVIEW_TOO_LARGE,

@@ -23,6 +23,7 @@ public enum ProblemType {
     NOT_CHANGED(HttpStatus.CONFLICT, "The cluster refused the change"),
     BUSY(HttpStatus.CONFLICT, "The lock was not granted; a new request needs a new number"),
     JOB_RUNNING(HttpStatus.CONFLICT, "The job is running"),
+    JOB_REFUSED(HttpStatus.CONFLICT, "The server cannot decide or record this run of the job"),
     OTHER_REQUEST(HttpStatus.CONFLICT, "This request number was used for another lock"),
     LEASE_OVER(HttpStatus.GONE, "The lease has ended, and its locks are lost; a new lease needs a new secret"),
     REQUEST_OVER(

@@ -1,15 +1,12 @@
 package io.flomd.server.protocol;
 
 import io.flomd.access.AccessSubject;
+import io.flomd.admission.Admission;
+import io.flomd.admission.JobAnswers;
 import io.flomd.admission.Verdict;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.resource.JobMessage;
-import io.flomd.resource.JobVerdict;
-import io.flomd.resource.LockMode;
-import io.flomd.table.LockTable;
-import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.JobAnswer;
-import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseReplyAttributes;
@@ -21,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Admits and answers the messages about scheduled jobs on one connection. Use on the conversation's thread only. */
 final class JobRequests {
-    private static final String IN_MEMORY =
-            "the server keeps its records of runs in memory, so the job can run again after a restart; make the server persistent";
-
     private record Pending(JobMessage message, long wallMillis) {}
 
     private final ConversationContext context;
@@ -46,9 +40,9 @@ final class JobRequests {
             refuse.accept(encode(JobAnswer.refused(String.valueOf(LeaseAnswers.truncate(e.getMessage())))));
             return;
         }
-        String obstacle = obstacle(message);
-        if (obstacle != null) {
-            refuse.accept(encode(JobAnswer.refused(obstacle)));
+        Verdict refusal = new Admission(context.engine(), context.access(), context.leases()).ofJob(subject, message);
+        if (refusal != null) {
+            refuse.accept(encode(JobAnswer.refused(describe(refusal))));
             return;
         }
         submit.accept(handle -> {
@@ -58,41 +52,18 @@ final class JobRequests {
         });
     }
 
-    private @Nullable String obstacle(JobMessage message) {
-        AcquireRequest lock = new AcquireRequest(message.job(), LockMode.EX, 0, false, true, 0);
-        // A report concerns only the caller's own attempt, and a holder must always be able to finish.
-        if (!message.step().isReport() && !context.access().allowsLock(subject, lock)) {
-            return subject.hasRemovedToken() ? Verdict.TokenRemoved.REASON : LeaseAnswers.DENIED;
+    private static String describe(Verdict refusal) {
+        if (refusal instanceof Verdict.Unsupported unsupported) {
+            return unsupported.reason();
         }
-        int level = context.engine().query(LockTable::level);
-        if (level < LockTable.LEVEL_6) {
-            return "the cluster cannot run jobs once per period until all nodes run flomd 1.2.0 or later"
-                    + " and flom.cluster.max-level allows table level 6";
-        }
-        // A node of 1.2.0 could not read the details in the log. The client repeats its message without them.
-        return level < LockTable.LEVEL_7 && !message.isPlain() ? "the details of a job require table level 7" : null;
+        return refusal instanceof Verdict.TokenRemoved ? Verdict.TokenRemoved.REASON : LeaseAnswers.DENIED;
     }
 
     /** Returns the answer to the oldest message, which the engine has now applied. */
     byte[] answerNext(LeaseKey lease) {
         Pending asked = unanswered.remove();
-        JobAnswer answer = context.engine().query(table -> table.jobs().answer(lease, asked.message, asked.wallMillis));
-        if (answer.verdict() == JobVerdict.AT_LIMIT) {
-            context.listener().onTooManyJobs();
-        }
-        return answer.verdict() == JobVerdict.STARTED
-                ? encode(new JobAnswer(answer.verdict(), answer.reason(), null).withWarning(warning(asked)))
-                : encode(answer);
-    }
-
-    /** A server in memory warns at the first run of each job, which is the one that may be a repetition. */
-    private @Nullable String warning(Pending asked) {
-        JobHistory job = context.engine().query(table -> table.jobs().find(asked.message.job(), asked.wallMillis));
-        return !context.engine().leasesOutliveServer()
-                        && job != null
-                        && job.runs().size() == 1
-                ? IN_MEMORY
-                : null;
+        JobAnswers answers = new JobAnswers(context.engine(), context.listener()::onTooManyJobs);
+        return encode(answers.to(lease, asked.message, asked.wallMillis));
     }
 
     private byte[] encode(JobAnswer answer) {

@@ -56,6 +56,10 @@ class ApiAccessTest {
             DELETE | /api/v1/lease/locks/1             | 400       | 401            | 403    | 400    | 400
             GET    | /api/v1/lease/events              | 400       | 401            | 403    | 400    | 400
             POST   | /api/v1/lease/holder              | 400       | 401            | 403    | 400    | 400
+            POST   | /api/v1/lease/job/check           | 400       | 401            | 403    | 400    | 400
+            POST   | /api/v1/lease/job/begin           | 400       | 401            | 403    | 400    | 400
+            POST   | /api/v1/lease/job/end             | 400       | 401            | 403    | 400    | 400
+            POST   | /api/v1/lease/job/cancel          | 400       | 401            | 403    | 400    | 400
             GET    | /locks                            | 200       | 401            | 200    | 403    | 200
             GET    | /locks/a                          | 200       | 401            | 200    | 403    | 200
             GET    | /actuator/health                  | 404       | 404            | 404    | 404    | 404

@@ -1,0 +1,82 @@
+package io.flomd.leaseapi;
+
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobPeriod;
+import io.flomd.resource.RunId;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Places the call of an HTTP client in the calendar, so that the client needs none of its own. */
+final class HttpJobCall {
+    private final ApiRequest request;
+    private final @Nullable JobPeriod period;
+    private final @Nullable RunId named;
+    private final long beganMillis;
+    private final long elapsedMillis;
+    private final int offsetSeconds;
+
+    /** The minute of the period's calendar for which the call counts. */
+    private final long minute;
+
+    /** @throws ApiProblem if a parameter is invalid */
+    HttpJobCall(ApiRequest request) {
+        this.request = request;
+        this.period = request.find(JobParameters.PERIOD).orElse(null);
+        this.named = request.find(JobParameters.RUN_ID).orElse(null);
+        if (period == null && named == null) {
+            throw ApiProblem.parameter("period", null, "a period such as day, a runId, or both");
+        }
+        OffsetDateTime began = request.get(JobParameters.BEGAN);
+        this.beganMillis = began.toInstant().toEpochMilli();
+        this.elapsedMillis =
+                request.find(JobParameters.ELAPSED).orElse(Duration.ZERO).toMillis();
+        this.offsetSeconds =
+                period == null || period.isUtc() ? 0 : began.getOffset().getTotalSeconds();
+        this.minute = Math.floorDiv(JobPeriod.secondOfCall(beganMillis) + offsetSeconds, 60);
+    }
+
+    /** @throws ApiProblem if a parameter is invalid */
+    JobMessage message(JobMessage.Step step) {
+        RunId run = named == null ? Objects.requireNonNull(period).runAt(minute) : named;
+        long stated =
+                request.find(JobParameters.OVERDUE_AFTER).orElse(Duration.ZERO).toMillis();
+        long startMillis = period == null || named != null ? 0 : millisOf(run.boundary() + period.shift());
+        JobMessage first = new JobMessage(
+                JobMessage.Step.CHECK,
+                request.get(JobParameters.RESOURCE),
+                period,
+                run,
+                request.get(JobParameters.CALL),
+                beganMillis,
+                request.find(JobParameters.RETRIES).orElse(0L).intValue(),
+                stated == 0 && period != null ? period.overdueMillis() : stated,
+                0,
+                new JobMessage.Details(0, startMillis, 0, stated != 0));
+        int status =
+                step == JobMessage.Step.END ? request.get(JobParameters.STATUS).intValue() : 0;
+        return first.next(step, elapsedMillis, status);
+    }
+
+    /** Whether the call has outlasted its period. A named run has the length of one period. */
+    boolean isLate() {
+        return period != null
+                && elapsedMillis
+                        >= (named == null
+                                ? millisOf(period.endOf(minute)) - beganMillis
+                                : TimeUnit.MINUTES.toMillis(period.minutes()));
+    }
+
+    @Nullable
+    String advice() {
+        return period == null || named != null ? null : period.adviceFor(minute);
+    }
+
+    private long millisOf(long calendarMinute) {
+        return TimeUnit.MINUTES.toMillis(calendarMinute) - TimeUnit.SECONDS.toMillis(offsetSeconds);
+    }
+}

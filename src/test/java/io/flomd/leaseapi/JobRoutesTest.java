@@ -1,0 +1,213 @@
+package io.flomd.leaseapi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.flomd.admin.api.ApiServer;
+import io.flomd.admin.api.ApiServer.Answer;
+import io.flomd.engine.LeaseHandle;
+import io.flomd.engine.LeaseSecret;
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.RunId;
+import io.flomd.resource.UserInputName;
+import io.flomd.table.Jobs;
+import io.flomd.table.LockTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Objects;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Scheduled jobs over HTTP. */
+class JobRoutesTest {
+    private ApiServer server = new ApiServer();
+    private final String anna = UUID.randomUUID().toString();
+    private final String ben = UUID.randomUUID().toString();
+    private final Instant now = Instant.now();
+    private final String call = "resource=/job&call=1&runId=a&began=" + now;
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LockTable.LEVEL_6, LockTable.LEVEL_7})
+    void recordsOneAttemptWhenEveryRequestIsRepeated(int level) {
+        useLevel(level);
+        String stated = call + "&period=day&overdueAfter=75h";
+        assertThat(state(anna, "check", stated)).isEqualTo("due");
+        assertThat(state(anna, "begin", stated)).as("without the lock").isEqualTo("due");
+        lock(anna);
+        assertThat(text(ask(anna, "begin", stated), "warning")).contains("in memory");
+        assertThat(state(anna, "begin", stated)).isEqualTo("started");
+        assertThat(state(ben, "check", stated)).isEqualTo("running");
+        assertThat(state(anna, "end", stated + "&status=0")).isEqualTo("recorded");
+        assertThat(state(anna, "end", stated + "&status=0")).isEqualTo("recorded");
+        assertThat(state(ben, "check", stated)).isEqualTo("succeeded");
+
+        JsonNode job = server.askAsOperator("GET", "/api/v1/jobs").body().at("/items/0");
+        assertThat(job.path("runs").size()).isEqualTo(1);
+        assertThat(Instant.parse(job.path("overdueAt").asString())).isAfter(now.plus(Duration.ofHours(74)));
+    }
+
+    @Test
+    void repeatsFailedRunOnlyWithRetries() {
+        begin();
+        assertThat(state(ben, "check", call.replace("runId=a", "runId=b"))).isEqualTo("overrun");
+        ask(anna, "end", call + "&status=3");
+        assertThat(text(ask(ben, "check", call), "detail")).startsWith("the run for a failed with status 3");
+        assertThat(state(ben, "check", call + "&retries=1")).isEqualTo("due");
+    }
+
+    @Test
+    void usesUpNoAttemptWhenItIsGivenBack() {
+        begin();
+        assertThat(state(anna, "cancel", call)).isEqualTo("recorded");
+        assertThat(state(ben, "check", call)).isEqualTo("due");
+    }
+
+    @Test
+    void acceptsReportOnlyFromTheHolderEvenAfterItsLease() {
+        begin();
+        server.askLease(anna, "DELETE", "", "");
+        assertThat(ask(ben, "end", call + "&status=0").status()).isEqualTo(409);
+        assertThat(state(ben, "check", call)).isEqualTo("failed");
+        assertThat(state(anna, "end", call + "&status=0")).isEqualTo("recorded");
+        assertThat(state(ben, "check", call)).isEqualTo("succeeded");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "day, 03-10T23:59:54.999+01:00, 03-10",
+        "day, 03-10T23:59:55+01:00, 03-11",
+        "day, 03-10T00:30:00+14:00, 03-10",
+        "day@03:00, 03-29T02:59:59.998+02:00, 03-29",
+        "6h, 03-10T07:00:00-08:00, 03-10T06:00",
+        "hour, 10-25T02:30:00+02:00, 10-25T00:00Z",
+        "hour, 10-25T02:30:00+01:00, 10-25T01:00Z",
+        "15m, 03-10T06:00:00+05:45, 03-10T00:15Z",
+        "month, 03-31T23:59:59-05:00, 04"
+    })
+    void namesThePeriodInWhichTheCallBegan(String period, String time, String run) {
+        Answer answer = ask(anna, "check", lastYear(period, time));
+        assertThat(text(answer, "run").substring("2000-".length())).isEqualTo(run);
+        assertThat(text(answer, "state")).isEqualTo("late");
+    }
+
+    @Test
+    void advisesEarlierPeriodWhenRunStartsNearItsEnd() {
+        lock(anna);
+        assertThat(text(ask(anna, "begin", lastYear("day", "03-10T23:30:00+01:00")), "warning"))
+                .endsWith("as in day@23:00");
+    }
+
+    @Test
+    void givesNamedRunTheLengthOfOnePeriod() {
+        assertThat(state(anna, "check", call + "&period=minute&elapsed=59s")).isEqualTo("due");
+        assertThat(state(anna, "check", call + "&period=minute&elapsed=60s")).isEqualTo("late");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "runId=a, period=7m, period",
+        "runId=a, '', period",
+        "runId=a, runId=a+b, runId",
+        "call=1, '', call",
+        "call=1, call=1&retries=101, retries",
+        "call=1, call=1&overdueAfter=0, overdueAfter",
+        "call=1, call=1&status=0, status",
+        "/job, '', resource",
+        "Z, '', began",
+        "began=2, began=9, began"
+    })
+    void namesInvalidParameter(String valid, String invalid, String parameter) {
+        Answer answer = ask(anna, "check", call.replace(valid, invalid));
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(text(answer, "parameter")).isEqualTo(parameter);
+    }
+
+    @Test
+    void refusesWrongClockAndLowTableLevel() {
+        assertThat(text(ask(anna, "check", call + "&elapsed=1h"), "detail")).contains("the caller's clock shows");
+        useLevel(LockTable.LEVEL_5);
+        Answer answer = ask(anna, "check", call);
+        assertThat(answer.status()).isEqualTo(409);
+        assertThat(text(answer, "detail")).contains("table level 6");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"check", "begin"})
+    void appliesAccessRulesToQuestions(String step) {
+        assertThat(ask(anna, step, call.replace("/job", "/forbidden")).status()).isEqualTo(403);
+        assertThat(server.seen).contains("denied /forbidden");
+    }
+
+    @Test
+    void refusesAndCountsJobBeyondTheLimit() {
+        LeaseHandle handle = Objects.requireNonNull(server.leases.leaseHandle(LeaseSecret.keyOf(ben), effect -> {}));
+        long millis = now.toEpochMilli();
+        for (int i = 1; i < Jobs.MAX_JOBS; i++) {
+            handle.tellJob(
+                    new JobMessage(
+                            JobMessage.Step.CHECK,
+                            UserInputName.of("/" + i),
+                            null,
+                            RunId.named("a"),
+                            1,
+                            millis,
+                            0,
+                            0,
+                            0),
+                    millis);
+        }
+        handle.close();
+        assertThat(state(anna, "check", call)).isEqualTo("due");
+        assertThat(ask(anna, "check", call.replace("/job", "/other")).status()).isEqualTo(429);
+        assertThat(server.seen).containsOnlyOnce("too many jobs");
+    }
+
+    private String lastYear(String period, String time) {
+        OffsetDateTime began =
+                OffsetDateTime.parse(now.minus(Duration.ofDays(366)).toString().substring(0, "2000-".length()) + time);
+        return "resource=/job&call=1&period=" + period + "&began="
+                + began.toString().replace("+", "%2B") + "&elapsed="
+                + Duration.between(began.toInstant(), now).toMillis() + "ms";
+    }
+
+    private void useLevel(int level) {
+        server.close();
+        server = new ApiServer(level);
+    }
+
+    private void begin() {
+        lock(anna);
+        assertThat(state(anna, "begin", call)).isEqualTo("started");
+    }
+
+    private void lock(String secret) {
+        assertThat(server.askLease(secret, "PUT", "/locks/1", "ttl=1h&resource=/job")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private Answer ask(String secret, String step, String form) {
+        return server.askLease(secret, "POST", "/job/" + step, form);
+    }
+
+    private String state(String secret, String step, String form) {
+        return text(ask(secret, step, form), "state");
+    }
+
+    private static String text(Answer answer, String member) {
+        assertThat(answer.body().has(member))
+                .as("%s in %s", member, answer.body())
+                .isTrue();
+        return answer.body().path(member).asString();
+    }
+}
