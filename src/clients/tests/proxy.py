@@ -70,7 +70,7 @@ class Seen(NamedTuple):
 
 
 class Proxy(socketserver.ThreadingTCPServer):
-    """Forwards to a port on loopback. Operations are open, acquire, renew, release and end.
+    """Forwards to a port on loopback. Operations are open, acquire, renew, release, end, and job/STEP.
 
     It refuses the event stream, so the scenarios that use it show that clients are correct without one.
     """
@@ -122,6 +122,8 @@ class Handler(BaseHTTPRequestHandler):
         of_lock = {"PUT": "acquire", "DELETE": "release"}
         of_lease = {"POST": "open", "PUT": "renew", "DELETE": "end"}
         operation = (of_lock if "/locks/" in self.path else of_lease)[self.command]
+        if "/job/" in self.path:
+            operation = self.path.partition("/lease/")[2]
         if self.path.endswith("/holder"):
             operation = "holder"
         else:

@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import scenarios
+import scenarios_of_jobs
 import scenarios_of_languages
 import scenarios_of_leases
 import scenarios_of_outages
@@ -27,6 +28,7 @@ MODULES = (
     scenarios_of_restarts,
     scenarios_of_leases,
     scenarios_of_outages,
+    scenarios_of_jobs,
     scenarios,
     scenarios_of_languages,
     scenarios_of_packages,

@@ -111,6 +111,10 @@ class Service:
     def waiters(self, name: str) -> list[Json]:
         return list(self.request("GET", f"/api/v1/resource?name={quote(name)}").get("waiters", []))
 
+    def job(self, name: str) -> Json:
+        jobs = self.request("GET", f"/api/v1/jobs?contains={quote(name)}")["items"]
+        return next((job for job in jobs if job["name"] == name), {"runs": []})
+
     def revoke(self, name: str) -> None:
         self.request("DELETE", f"/api/v1/locks/{self.holders(name)[0]['token']}?reason=seems+stuck")
 

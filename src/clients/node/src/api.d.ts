@@ -49,6 +49,19 @@ export interface LockOptions {
   signal?: AbortSignal;
 }
 
+export interface JobOptions extends Pick<LockOptions, 'holdMs' | 'reason'> {
+  /** The time zone of the scheduler, such as `Europe/Rome`. Defaults to that of this process. */
+  timezone?: string;
+  /** Identifies the run instead of the period, which may then be null. */
+  runId?: string;
+  /** How many failed or lost attempts at the run may precede that of this call: 0 (the default) to 100. */
+  retries?: number;
+  /** The time from a success until the job is overdue. Defaults to one and a half periods. */
+  overdueAfterMs?: number;
+  /** Ends the waits for a server. If it aborts while the work runs, the attempt fails even if the work returns. */
+  signal?: AbortSignal;
+}
+
 /** `quantity` permits (1 by default) of a semaphore. All its clients must name the same `permits`. */
 export interface Semaphore {
   semaphore: string;
@@ -102,6 +115,23 @@ export class Client {
   withLock<T>(resource: Resource, options: LockOptions, callback: (lock: HeldLock) => T | PromiseLike<T>): Promise<T>;
 
   /**
+   * Runs the work once in each period, however many processes call this, and returns its result. Resolves to undefined
+   * if the run is under way or has succeeded. Needs flomd 1.3.0.
+   *
+   * An error of the work is a failure, after which calls reject with a {@link JobFailedError}.
+   *
+   * @param name the name of the job and of its lock
+   * @param period a period such as `day`, `15m` or `day@20:00`
+   */
+  oncePer<T>(name: string, period: string, work: (lock: HeldLock) => T | PromiseLike<T>): Promise<T | undefined>;
+  oncePer<T>(
+    name: string,
+    period: string | null,
+    options: JobOptions,
+    work: (lock: HeldLock) => T | PromiseLike<T>,
+  ): Promise<T | undefined>;
+
+  /**
    * Waits for the lock. The caller must release the result.
    *
    * Rejects with a {@link LockBusyError}, {@link UnavailableError} or {@link RefusedError}, or with the reason of
@@ -144,6 +174,9 @@ export class DeadlockError extends LockBusyError {}
 
 /** The lock ended before it was released, so another client may have it. */
 export class LockLostError extends FlomdError {}
+
+/** The run of a scheduled job has failed and may not be repeated, or an earlier run has not ended. */
+export class JobFailedError extends FlomdError {}
 
 /** The request cannot succeed as it is: a parameter, the token, a certificate or the server's release is wrong. */
 export class RefusedError extends FlomdError {}

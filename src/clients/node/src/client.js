@@ -8,6 +8,8 @@ const { newOwner, runBlock } = require('./blocks.js');
 const { cancellable } = require('./cancellation.js');
 const { quote } = require('./errors.js');
 const { HeldLock } = require('./held.js');
+const { JobCall } = require('./job-call.js');
+const { jobParameters } = require('./job-parameters.js');
 const { Request } = require('./request.js');
 const { Service } = require('./service.js');
 const { duration } = require('./time.js');
@@ -90,22 +92,36 @@ class Client {
     if (typeof options === 'function' || typeof callback !== 'function')
       throw new TypeError('the last argument must be the callback');
     const { lock, owner } = await this.#acquire(resource, options, await newOwner());
-    let result;
-    try {
-      lock.signal.throwIfAborted();
-      result = await runBlock(owner, () => callback(lock));
-      if (types.isGeneratorObject(result))
-        throw new TypeError(
-          'the callback returned a generator, which would run without the lock; use acquire inside it',
-        );
-    } catch (error) {
-      // The callback's error is often a consequence of the loss, so the loss comes first.
-      await lock.release().catch((loss) => {
-        throw loss === error || Object(error).cause === loss ? loss : Object.assign(loss, { cause: error });
-      });
-      throw error;
-    }
+    const result = await releasingOnError(lock, () => runCallback(lock, owner, callback));
     await lock.release();
+    return result;
+  }
+
+  /**
+   * @template T
+   * @param {string} name
+   * @param {string | null} period
+   * @param {api.JobOptions | ((lock: api.HeldLock) => T | PromiseLike<T>)} options
+   * @param {(lock: api.HeldLock) => T | PromiseLike<T>} [work]
+   * @returns {Promise<T | undefined>}
+   */
+  async oncePer(name, period, options = {}, work) {
+    if (typeof options === 'function' && work === undefined) return this.oncePer(name, period, {}, options);
+    if (typeof options !== 'object' || typeof work !== 'function')
+      throw new TypeError('the arguments must be a name, a period, an optional object with options, and the callback');
+    if (types.isGeneratorFunction(/** @type {unknown} */ (work)))
+      throw new TypeError('the callback is a generator function, whose work would run after the job has ended');
+    const { timezone, runId, retries, overdueAfterMs, holdMs, reason, signal, ...unknown } = options;
+    rejectUnknown(unknown);
+    const parameters = jobParameters(name, period, { timezone, runId, retries, overdueAfterMs });
+    const call = new JobCall(this.#service, parameters, signal);
+    const caller = await newOwner();
+    const acquired = await call.acquireIfDue(() => this.#acquire(name, { waitMs: 0, holdMs, reason, signal }, caller));
+    if (!acquired) return undefined;
+    const { lock, owner } = acquired;
+    const result = await releasingOnError(lock, () => call.attempt(lock, () => runCallback(lock, owner, work)));
+    // A loss changes nothing once the work has succeeded or was skipped.
+    await lock.release().catch(() => {});
     return result;
   }
 
@@ -157,8 +173,39 @@ class Client {
       deadlockAfterMs,
       owner,
     });
-    const lock = new HeldLock(request, await cancellable(signal, (cancelled) => request.run(cancelled)));
-    return { lock, owner: request.owner };
+    const grant = await cancellable(signal, (cancelled) => request.run(cancelled));
+    return { lock: new HeldLock(request, grant), lease: grant.lease, owner: request.owner };
+  }
+}
+
+/**
+ * @template T
+ * @param {HeldLock} lock
+ * @param {string} owner
+ * @param {(lock: api.HeldLock) => T | PromiseLike<T>} callback
+ */
+async function runCallback(lock, owner, callback) {
+  lock.signal.throwIfAborted();
+  const result = await runBlock(owner, () => callback(lock));
+  if (types.isGeneratorObject(result))
+    throw new TypeError('the callback returned a generator, which would run without the lock; use acquire inside it');
+  return result;
+}
+
+/**
+ * @template T
+ * @param {HeldLock} lock
+ * @param {() => Promise<T>} body
+ */
+async function releasingOnError(lock, body) {
+  try {
+    return await body();
+  } catch (error) {
+    // The callback's error is often a consequence of the loss, so the loss comes first.
+    await lock.release().catch((loss) => {
+      throw loss === error || Object(error).cause === loss ? loss : Object.assign(loss, { cause: error });
+    });
+    throw error;
   }
 }
 

@@ -46,6 +46,10 @@ class LockLostError extends FlomdError {
   name = 'LockLostError';
 }
 
+class JobFailedError extends FlomdError {
+  name = 'JobFailedError';
+}
+
 class RefusedError extends FlomdError {
   name = 'RefusedError';
 }
@@ -87,6 +91,7 @@ function quote(value) {
 
 exports.DeadlockError = DeadlockError;
 exports.FlomdError = FlomdError;
+exports.JobFailedError = JobFailedError;
 exports.LockBusyError = LockBusyError;
 exports.LockLostError = LockLostError;
 exports.RefusedError = RefusedError;

@@ -4,6 +4,7 @@ const { Client } = require('./client.js');
 const {
   DeadlockError,
   FlomdError,
+  JobFailedError,
   LockBusyError,
   LockLostError,
   RefusedError,
@@ -13,6 +14,7 @@ const {
 exports.Client = Client;
 exports.DeadlockError = DeadlockError;
 exports.FlomdError = FlomdError;
+exports.JobFailedError = JobFailedError;
 exports.LockBusyError = LockBusyError;
 exports.LockLostError = LockLostError;
 exports.RefusedError = RefusedError;

@@ -1,8 +1,11 @@
 'use strict';
 
 const { errorOf, quote } = require('./errors.js');
+const { MemoryJobs } = require('./memory-jobs.js');
 const { Deadline } = require('./time.js');
 const { Transport } = require('./transport.js');
+
+/** @import { Message } from './memory-jobs.js' */
 
 /**
  * A request, which waits until it has a token.
@@ -20,6 +23,7 @@ const { Transport } = require('./transport.js');
 class MemoryTransport extends Transport {
   /** @type {Map<number | string, Entry>} the client's requests by their numbers, and other locks by their names */
   #entries = new Map();
+  jobs = new MemoryJobs();
   #lastToken = 0;
   #secret = '';
   #client;
@@ -45,6 +49,7 @@ class MemoryTransport extends Transport {
     const given = /** @type {Given} */ (parameters);
     this.#advance();
     if (path === '/holder') return { holder: this.#holder(this.#entryOf(given)) };
+    if (path.startsWith('/job/')) return this.#tellJob(path.slice('/job/'.length), /** @type {Message} */ (parameters));
     if (method !== 'POST' && secret !== this.#secret)
       throw errorOf({ type: 'lease-over', detail: 'the lease has expired' });
     if (!path && method !== 'PUT') {
@@ -84,6 +89,22 @@ class MemoryTransport extends Transport {
     if (numbers.length === 0) throw new Error(`this client does not hold the lock ${quote(text)}`);
     for (const number of numbers) this.#entries.delete(number);
     return numbers;
+  }
+
+  /** @param {string} text */
+  outcomes(text) {
+    this.#advance();
+    return this.jobs.outcomes(nameOf(text));
+  }
+
+  /**
+   * @param {string} step
+   * @param {Message} message
+   */
+  #tellJob(step, message) {
+    const name = nameOf(message.resource);
+    const lock = [...this.#entries.values()].find(({ token, names }) => token > 0 && names.includes(name));
+    return this.jobs.answer(step, name, message, () => this.#numbers((entry) => entry === lock).length > 0);
   }
 
   /**

@@ -267,4 +267,5 @@ class Request extends Claim {
   }
 }
 
+exports.QUIET_MS = QUIET_MS;
 exports.Request = Request;

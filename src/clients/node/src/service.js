@@ -22,6 +22,8 @@ class Service {
   /** @type {Map<string, Promise<unknown>>} */
   #turns = new Map();
   releaser = new Releaser();
+  /** How long another caller of a scheduled job may take from its grant to its attempt. */
+  attemptStartMs = 5000;
   #name;
   #attaches;
 

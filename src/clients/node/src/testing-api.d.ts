@@ -12,4 +12,8 @@ export class FakeClient extends Client {
   makeFree(name: string): void;
   /** Makes the holders of this lock lose it, as an operator can. Their signals are aborted when this returns. */
   revoke(name: string): void;
+  /** Begins a new period for all scheduled jobs. Nothing else does, because this client has no calendar. */
+  nextPeriod(): void;
+  /** Returns the outcome of each attempt of a scheduled job, oldest first. */
+  outcomes(name: string): ('running' | 'succeeded' | 'failed' | 'lost')[];
 }

@@ -23,6 +23,7 @@ class FakeClient extends Client {
     table.outage = new Outage(maxOutageWaiters);
     /** @type {Service} */
     const service = new Service(table, { ttlMs: 30_000, timeoutMs: 10_000, searchMs: 0, name, crashDetection: false });
+    service.attemptStartMs = 200;
     super(undefined, { [SERVICE]: service });
     this.#table = table;
     this.#service = service;
@@ -46,6 +47,15 @@ class FakeClient extends Client {
   revoke(name) {
     for (const number of this.#table.revoke(name))
       this.#service.lease?.lose(number, 'revoked', 'the test has revoked it');
+  }
+
+  nextPeriod() {
+    this.#table.jobs.period++;
+  }
+
+  /** @param {string} name */
+  outcomes(name) {
+    return this.#table.outcomes(name);
   }
 }
 

@@ -29,6 +29,7 @@ const MAX_CONNECTIONS = 8;
 // The share of the timeout that a server has for its answer, however close the deadline is.
 const MIN_TIMEOUT_SHARE = 0.2;
 const SERVICE_UNAVAILABLE = 503;
+const NO_JOBS = 'the server cannot run a job once per period or run ID over HTTP; that requires flomd 1.3.0 or later';
 const TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'";
 
 /** Sends each request to the first server that can answer it. */
@@ -120,14 +121,14 @@ class Transport {
         this.outage.end();
         return answer;
       }
-      const tooOld = answer?.parameter === 'kind';
+      const tooOld = answer && lackOf(path, answer);
       if (answer && (status < 500 || answer.reason === 'retired') && !tooOld) {
         this.outage.end();
         throw errorOf(answer);
       }
       if (tooOld || untrusted || status === MISDIRECTED_REQUEST) permanent++;
       problem = answer ?? problem;
-      failures.push(`${server.url}: ${tooOld ? TOO_OLD : (failure ?? answer?.detail ?? `status ${status}`)}`);
+      failures.push(`${server.url}: ${tooOld ?? failure ?? answer?.detail ?? `status ${status}`}`);
       server.distrust();
       if (status !== SERVICE_UNAVAILABLE) this.failovers++;
       this.#first = (this.#servers.indexOf(server) + 1) % this.#servers.length;
@@ -175,6 +176,17 @@ class Transport {
       ...(token && { Authorization: `Bearer ${token}` }),
     };
   }
+}
+
+/**
+ * Explains a problem that shows that the server is too old for the request.
+ *
+ * @param {string} path
+ * @param {Problem} problem
+ */
+function lackOf(path, { type, parameter }) {
+  if (path.startsWith('/job/') && String(type).endsWith(':no-such-route')) return NO_JOBS;
+  return parameter === 'kind' ? TOO_OLD : undefined;
 }
 
 exports.Transport = Transport;

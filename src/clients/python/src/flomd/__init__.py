@@ -1,9 +1,19 @@
 """Distributed locks with fencing tokens: the client of the flomd lock service."""
 
 from ._client import Client
-from ._errors import DeadlockError, FlomdError, Holder, LockBusyError, LockLostError, RefusedError, UnavailableError
+from ._errors import (
+    DeadlockError,
+    FlomdError,
+    Holder,
+    JobFailedError,
+    LockBusyError,
+    LockLostError,
+    RefusedError,
+    UnavailableError,
+)
 from ._held import HeldLock
 from ._lock import Lock, LockOptions
+from ._once import OncePer
 
 __all__ = [
     "Client",
@@ -11,10 +21,12 @@ __all__ = [
     "FlomdError",
     "HeldLock",
     "Holder",
+    "JobFailedError",
     "Lock",
     "LockBusyError",
     "LockLostError",
     "LockOptions",
+    "OncePer",
     "RefusedError",
     "UnavailableError",
 ]

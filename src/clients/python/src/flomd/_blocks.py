@@ -15,6 +15,7 @@ import inspect
 import os
 import sys
 import threading
+from collections.abc import Awaitable, Callable
 from types import FrameType
 from typing import Any
 
@@ -116,6 +117,12 @@ class Blocks:
             f"the blocks that share the lock {self.label} cannot be told apart; "
             "use a with statement, acquire(), or a Lock object for each block"
         )
+
+
+async def continue_block(body: Callable[[], Awaitable[object]]) -> object:
+    """Make this task the body of the innermost block of its creator, which must await it."""
+    _entered.get()[-1].anchor = sys._getframe()
+    return await body()
 
 
 def new_owner() -> str:

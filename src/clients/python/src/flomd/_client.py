@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import datetime
 import math
 import os
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
+from ._errors import LockLostError
 from ._lock import Lock, LockOptions
+from ._once import OncePer
 from ._outage import DEFAULT_MAX_WAITERS, require_limit
 from ._service import Service
 from ._settings import Services, Settings
@@ -93,6 +96,36 @@ class Client:
             )
         parameters = {"kind": "set", "resource": ".".join(elements), "quantity": quantity, "element": element}
         return Lock(self._service, elements, parameters, options)
+
+    def once_per(
+        self,
+        name: str,
+        period: str | None = None,
+        *,
+        timezone: datetime.tzinfo | str | None = None,
+        run_id: str | Callable[..., str] | None = None,
+        retries: int = 0,
+        overdue_after: float | None = None,
+        hold: float | None = None,
+        reason: str | None = None,
+        on_lost: Callable[[LockLostError], object] | None = None,
+    ) -> OncePer:
+        """Return a decorator for a job that runs once in each period, however many processes call it.
+
+        A call returns None if the run is under way or has succeeded. An exception or a cancellation is a failure,
+        after which calls raise JobFailedError. ``hold``, ``reason`` and ``on_lost`` are those of LockOptions. Needs
+        flomd 1.3.0.
+
+        Args:
+            name: The name of the job and of its lock.
+            period: A period such as ``"day"``, ``"15m"`` or ``"day@20:00"``. The server checks it at each call.
+            timezone: The zone of the scheduler. Defaults to that of this process.
+            run_id: Identifies the run instead of the period. A function receives the arguments of each call.
+            retries: How many failed or lost attempts at the run may precede that of a call.
+            overdue_after: Seconds from a success until the job is overdue. Defaults to one and a half periods.
+        """
+        lock = self.lock(name, wait=0, hold=hold, reason=reason, on_lost=on_lost)
+        return OncePer(self._service, lock, name, period, timezone, run_id, retries, overdue_after)
 
 
 def _texts(*names: str) -> Sequence[str]:

@@ -49,6 +49,10 @@ class LockLostError(FlomdError):
     """The lock ended before it was released, so another client may have it."""
 
 
+class JobFailedError(FlomdError):
+    """The run of a scheduled job has failed and may not be repeated, or an earlier run has not ended."""
+
+
 class RefusedError(FlomdError):
     """The request cannot succeed as it is: a parameter, the token, a certificate or the server's release is wrong."""
 

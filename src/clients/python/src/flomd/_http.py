@@ -36,6 +36,7 @@ MIN_TIMEOUT_SHARE = 0.2
 MISDIRECTED_REQUEST = 421
 SERVICE_UNAVAILABLE = 503
 TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
+NO_JOBS = "the server cannot run a job once per period or run ID over HTTP; that requires flomd 1.3.0 or later"
 UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
 NOT_TLS = "the answer is not TLS; check the port, or use http:// if the server has no certificate"
 # How the releases of OpenSSL report a handshake that is answered in another protocol.
@@ -208,8 +209,8 @@ class Transport:
                     self.recovered = self.failovers
                     self.outage.end()
                     return answer
-                elif answer.get("parameter") == "kind":
-                    failure, problem = TOO_OLD, answer
+                elif lack := _lack(path, answer):
+                    failure, problem = lack, answer
                     permanent += 1
                 elif status < 500 or answer.get("reason") == "retired":
                     self.outage.end()
@@ -265,6 +266,13 @@ class Transport:
         """Close the idle connections, because whatever has broken one has probably broken all."""
         self.failures += 1
         _close_all(self._idle[server])
+
+
+def _lack(path: str, problem: Json) -> str | None:
+    """Explain a problem that shows that the server is too old for the request."""
+    if path.startswith("/job/") and str(problem.get("type")).endswith(":no-such-route"):
+        return NO_JOBS
+    return TOO_OLD if problem.get("parameter") == "kind" else None
 
 
 def _is_time_limit(error: OSError) -> bool:

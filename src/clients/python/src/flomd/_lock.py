@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import functools
-import inspect
 import math
 import sys
 from collections.abc import Callable, Sequence
@@ -13,6 +12,7 @@ from types import FrameType
 from typing import Any, TypedDict, TypeVar, cast
 
 from ._blocks import Block, Blocks, new_owner
+from ._decorators import is_async, require_eager
 from ._errors import Holder, LockLostError, holder_in
 from ._held import HeldLock
 from ._http import Json
@@ -170,33 +170,18 @@ class Lock:
 
     def __call__(self, function: F) -> F:
         """Decorate a function or coroutine function, so that each call holds the lock."""
-        if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-            raise TypeError("a generator runs after its call has returned; use a with statement inside it")
 
         @functools.wraps(function)
         def locked(*args: object, **kwargs: object) -> object:
             with self:
-                return _require_eager(function(*args, **kwargs))
+                return require_eager(function(*args, **kwargs))
 
         @functools.wraps(function)
         async def locked_async(*args: object, **kwargs: object) -> object:
             async with self:
-                return _require_eager(await function(*args, **kwargs))
+                return require_eager(await function(*args, **kwargs))
 
-        return cast(F, locked_async if inspect.iscoroutinefunction(function) else locked)
+        return cast(F, locked_async if is_async(function) else locked)
 
     def _request(self, owner: str) -> Request:
         return Request(self._service(), self._terms, owner)
-
-
-def _require_eager(result: object) -> object:
-    """Refuse a result whose work would run after the release, such as a coroutine behind another decorator."""
-    work = getattr(result, "gen", None) if type(result).__module__ == "contextlib" else result
-    if inspect.iscoroutine(work):
-        work.close()
-    elif not (inspect.isgenerator(work) or inspect.isasyncgen(work)):
-        return result
-    raise TypeError(
-        f"the function returned a {type(work).__name__}, which would run without the lock; "
-        "put the lock's decorator directly above 'async def', or use a with statement inside the function"
-    )

@@ -11,6 +11,7 @@ from urllib.parse import quote
 
 from ._errors import FlomdError, error_of
 from ._http import Json, Server, Transport
+from ._memory_jobs import MemoryJobs
 from ._outage import Outage
 from ._support import Deadline
 
@@ -41,6 +42,7 @@ class MemoryTransport(Transport):
         super().__init__([Server("http://memory.invalid", None)], None, 1, Outage())
         self._wake = wake
         self._entries: dict[int | str, _Entry] = {}
+        self._jobs = MemoryJobs()
         self._mutex = threading.RLock()
         self._client = self._secret = ""
         self._last_token = 0
@@ -59,6 +61,8 @@ class MemoryTransport(Transport):
             self._advance()
             if path == "/holder":
                 return {"holder": self._holder(self._entry_of(given))}
+            if path.startswith("/job/"):
+                return self._tell_job(path.removeprefix("/job/"), given)
             if method != "POST" and secret != self._secret:
                 raise error_of({"type": "lease-over", "detail": "the lease has expired"})
             if not path and method != "PUT":
@@ -99,6 +103,20 @@ class MemoryTransport(Transport):
             for number in numbers:
                 del self._entries[number]
             return numbers
+
+    def next_period(self) -> None:
+        with self._mutex:
+            self._jobs.period += 1
+
+    def outcomes(self, text: str) -> list[str]:
+        with self._mutex:
+            self._advance()
+            return self._jobs.outcomes(_name_of(text))
+
+    def _tell_job(self, step: str, given: Json) -> Json:
+        name = _name_of(given["resource"])
+        lock = next((entry for entry in self._entries.values() if entry.token and name in entry.names), None)
+        return self._jobs.answer(step, name, given, lambda: lock in self._entries.values())
 
     def _acquire(self, number: int, given: Json) -> Json:
         if number not in self._entries:

@@ -17,6 +17,8 @@ from ._lease import Claim, Lease
 from ._releaser import Releaser
 from ._support import duration
 
+ATTEMPT_START_TIME = 5.0
+
 
 class Service:
     """Owns the client's lease, and replaces it when it has ended or was given up. Thread-safe.
@@ -25,6 +27,7 @@ class Service:
         entry_lanes: Send the first attempts of tasks. Each name has one lane, which keeps the order of calls.
         later_lanes: Send all other requests of tasks, so that holders do not queue behind new waiters.
         probe_lanes: Send the probes of tasks, which must not queue behind the attempts of waiters.
+        attempt_start_time: How long another caller of a scheduled job may take from its grant to its attempt.
     """
 
     def __init__(
@@ -34,6 +37,7 @@ class Service:
         self.ttl = ttl
         self.timeout = timeout
         self.search_time = search_time
+        self.attempt_start_time = ATTEMPT_START_TIME
         self.entry_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 2)
         self.later_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 3)
         self.probe_lanes = Lanes(lambda: 1)

@@ -20,6 +20,7 @@ class FakeClient(Client):
         require_limit(max_outage_waiters)
         self._table = MemoryTransport(self._wake)
         service = Service(self._table, 30, DEFAULT_TIMEOUT, 0, name, False)
+        service.attempt_start_time = 0.2
         self._service = lambda: service
 
     def make_busy(self, name: str, *, client: str = "another client", reason: str | None = None) -> None:
@@ -36,6 +37,14 @@ class FakeClient(Client):
         assert lease
         for number in numbers:
             lease.lose(number, "revoked", "the test has revoked it")
+
+    def next_period(self) -> None:
+        """Begin a new period for all scheduled jobs. Nothing else does, because this client has no calendar."""
+        self._table.next_period()
+
+    def outcomes(self, name: str) -> list[str]:
+        """Return "running", "succeeded", "failed" or "lost" for each attempt of a scheduled job, oldest first."""
+        return self._table.outcomes(name)
 
     def _wake(self, number: int) -> None:
         if lease := self._service().lease:

@@ -1,0 +1,200 @@
+'use strict';
+
+const { randomUUID } = require('./builtins.js').crypto;
+const { setTimeout: sleep } = require('./builtins.js').timersPromises;
+const { JobFailedError, LockBusyError, LockLostError, RefusedError, UnavailableError, quote } = require('./errors.js');
+const { QUIET_MS } = require('./request.js');
+const { Deadline, backoffMs, clocks, duration } = require('./time.js');
+
+/**
+ * @import { HeldLock } from './held.js'
+ * @import { Lease } from './lease.js'
+ * @import { Service } from './service.js'
+ */
+
+/** @typedef {{ lock: HeldLock, lease: Lease, owner: string }} Acquired */
+
+// The exit status that is recorded for work that has thrown.
+const THROWN = 1;
+
+/**
+ * One call of a scheduled job. It asks whether the run is due, takes the lock, begins an attempt, and reports its
+ * outcome before the release. Work that has lost its lock reports nothing, because it may have returned early. The
+ * server records the loss.
+ */
+class JobCall {
+  #service;
+  #parameters;
+  #signal;
+  #subject;
+  #searchEnd;
+  #began = clocks.monotonic();
+  /** @type {Lease | undefined} the lease that has got the job's lock; a question before that needs none */
+  #lease;
+  /** @type {{ state?: string, run?: string, detail?: string, holder?: unknown, warning?: string }} */
+  #answer = {};
+
+  /**
+   * @param {Service} service
+   * @param {{ resource: string }} parameters
+   * @param {AbortSignal | undefined} signal
+   */
+  constructor(service, parameters, signal) {
+    this.#service = service;
+    this.#parameters = parameters;
+    this.#signal = signal;
+    this.#subject = `the job ${quote(parameters.resource)}`;
+    this.#searchEnd = new Deadline(Math.max(service.timeoutMs, service.searchMs));
+  }
+
+  /**
+   * Returns the lock, or undefined if the call is skipped.
+   *
+   * @param {() => Promise<Acquired>} acquire does not wait for a busy lock
+   */
+  async acquireIfDue(acquire) {
+    let busy;
+    for (let failures = 0, busyMs = 0; (await this.#ask('check')) === 'due'; failures++) {
+      if (busyMs >= this.#service.attemptStartMs) {
+        warn(`${this.#describe()}, but this call is skipped because ${busy}`);
+        break;
+      }
+      const pauseMs = backoffMs(failures);
+      try {
+        const acquired = await acquire();
+        this.#lease = acquired.lease;
+        return acquired;
+      } catch (error) {
+        if (error instanceof LockBusyError) [busy, busyMs] = [error.message, busyMs + pauseMs];
+        else if (!(error instanceof UnavailableError) || this.#searchEnd.passed) throw error;
+      }
+      await sleep(pauseMs);
+    }
+    return undefined;
+  }
+
+  /**
+   * Runs the work and reports its outcome, unless another caller has got there first.
+   *
+   * @template T
+   * @param {HeldLock} lock
+   * @param {() => Promise<T>} work
+   */
+  async attempt(lock, work) {
+    if (!(await this.#begin(lock))) return undefined;
+    let result;
+    try {
+      result = await work();
+      this.#signal?.throwIfAborted();
+      lock.signal.throwIfAborted();
+    } catch (error) {
+      if (!lock.signal.aborted) await this.#end(THROWN);
+      throw error;
+    }
+    await this.#end(0);
+    return result;
+  }
+
+  /** @param {HeldLock} lock */
+  async #begin(lock) {
+    try {
+      const state = await this.#ask('begin');
+      if (state === 'due')
+        throw new LockLostError(`${this.#subject}: the lock was lost before the job could start`, {
+          reason: 'revoked',
+        });
+      if (state === 'started') lock.signal.throwIfAborted();
+      return state === 'started';
+    } catch (error) {
+      // The server may have stored the beginning. If it has not, it refuses this.
+      await this.#sendOnce('cancel').catch(() => {});
+      throw error;
+    }
+  }
+
+  /**
+   * Only warns of a failed report, which would hide the work's result, and could cause a retry of finished work.
+   *
+   * @param {number} status
+   */
+  async #end(status) {
+    await this.#send('end', status).catch((error) =>
+      warn(
+        `${this.#subject}: the outcome of the run for ${this.#answer.run} was not stored, so it may count as lost: ${error}`,
+      ),
+    );
+  }
+
+  /**
+   * Returns the state in the answer, unless it is an error.
+   *
+   * @param {string} step
+   */
+  async #ask(step) {
+    this.#signal?.throwIfAborted();
+    await this.#send(step).finally(() => this.#signal?.throwIfAborted());
+    const { state = '', run, detail, warning } = this.#answer;
+    const problem = { reason: state, detail };
+    if (state === 'failed')
+      throw new JobFailedError(`${this.#describe()}; another attempt needs more retries`, problem);
+    if (state === 'overrun')
+      throw new JobFailedError(`${this.#describe()}, so the run for ${run} cannot start`, problem);
+    if (state === 'late') throw new UnavailableError(this.#describe(), problem);
+    if (!['due', 'started', 'running', 'succeeded'].includes(state))
+      throw new RefusedError(`unexpected response: ${quote(this.#answer)}`);
+    if (warning) warn(`${this.#describe()}; ${warning}`);
+    return state;
+  }
+
+  /**
+   * Repeats a message while no server answers, unless the call was told to stop.
+   *
+   * @param {string} step
+   * @param {number} [status]
+   */
+  async #send(step, status) {
+    const { timeoutMs, searchMs, transport } = this.#service;
+    const end = this.#lease
+      ? new Deadline(Math.max(timeoutMs, searchMs)).orLater(this.#lease.validity.end)
+      : this.#searchEnd;
+    const quietEnd = new Deadline(QUIET_MS);
+    for (let failures = 0; ; failures++) {
+      try {
+        return await this.#sendOnce(step, status);
+      } catch (error) {
+        // During an upgrade, a load balancer may pass a later message to a node of an earlier release.
+        const isOldNode = error instanceof RefusedError && error.type === 'no-such-route' && 'run' in this.#answer;
+        if (!(error instanceof UnavailableError || isOldNode) || end.passed || this.#signal?.aborted) throw error;
+        if (quietEnd.passed && !this.#service.lease?.validity.isPromised && transport.outage.claimWarning())
+          warn(
+            `${this.#subject} is waiting: ${error.message}; retrying for up to ${Math.ceil(end.remainingMs / 1000)} s more`,
+          );
+      }
+      await sleep(backoffMs(failures));
+    }
+  }
+
+  /**
+   * Bypasses Lease.send(), because these messages renew nothing, and a report must arrive even after a loss.
+   *
+   * @param {string} step
+   * @param {number} [status]
+   */
+  async #sendOnce(step, status) {
+    const parameters = { ...this.#parameters, elapsed: duration(clocks.monotonic() - this.#began), status };
+    const secret = this.#lease?.secret ?? randomUUID();
+    this.#answer = await this.#service.transport.send('POST', `/job/${step}`, secret, parameters);
+  }
+
+  #describe() {
+    const { detail, holder } = this.#answer;
+    return `${this.#subject}: ${detail}${holder ? ` (${quote(holder)})` : ''}`;
+  }
+}
+
+/** @param {string} message */
+function warn(message) {
+  process.emitWarning(message, 'FlomdWarning');
+}
+
+exports.JobCall = JobCall;

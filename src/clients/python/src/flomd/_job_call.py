@@ -1,0 +1,195 @@
+"""One call of a scheduled job, for threads and for tasks."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import time
+from collections.abc import Awaitable, Callable, Iterator
+
+from ._blocks import continue_block
+from ._errors import FlomdError, JobFailedError, LockBusyError, LockLostError, RefusedError, UnavailableError
+from ._held import HeldLock
+from ._job_messages import JobMessages
+from ._lock import Lock
+from ._support import log, pauses
+
+# The exit status that is recorded for work that has raised an exception.
+RAISED = 1
+
+
+class JobCall:
+    """Asks whether the run is due, takes the lock, begins an attempt, and reports its outcome before the release.
+
+    Work that has lost its lock reports nothing, because it may have returned early. The server records the loss.
+    """
+
+    def __init__(self, lock: Lock, messages: JobMessages) -> None:
+        self._lock = lock
+        self._messages = messages
+        self._busy: LockBusyError | None = None
+        self._busy_time = 0.0
+        self._backoff = pauses()
+        self._is_settled = False
+
+    def run(self, work: Callable[[], object]) -> object:
+        result = None
+        while not self._messages.lease:
+            self._messages.send("check")
+            if not self._is_due():
+                break
+            try:
+                with self._lock as held:
+                    if self._begin(held):
+                        result = self._attempt(held, work)
+            except FlomdError as error:
+                time.sleep(self._recover(error))
+        return result
+
+    async def run_async(self, work: Callable[[], Awaitable[object]]) -> object:
+        result = None
+        while not self._messages.lease:
+            await self._messages.send_async("check")
+            if not self._is_due():
+                break
+            try:
+                async with self._lock as held:
+                    if await self._begin_async(held):
+                        result = await self._attempt_async(held, work)
+            except FlomdError as error:
+                await asyncio.sleep(self._recover(error))
+        return result
+
+    def _begin(self, held: HeldLock) -> bool:
+        self._messages.lease = held._lease
+        try:
+            self._messages.send("begin")
+            return self._has_begun(held)
+        except BaseException:
+            # The server may have stored the beginning. If it has not, it refuses this.
+            with contextlib.suppress(FlomdError):
+                self._messages.send("cancel", is_patient=False)
+            raise
+
+    async def _begin_async(self, held: HeldLock) -> bool:
+        self._messages.lease = held._lease
+        try:
+            with _despite_loss(held):
+                await self._messages.send_async("begin")
+            return self._has_begun(held)
+        except (Exception, asyncio.CancelledError):
+            with contextlib.suppress(FlomdError):
+                await self._messages.send_async("cancel", is_patient=False)
+            raise
+
+    def _attempt(self, held: HeldLock, work: Callable[[], object]) -> object:
+        status, is_patient = RAISED, True
+        try:
+            result, status = work(), 0
+            return result
+        except BaseException as error:
+            # A program that was told to stop does not wait for a server.
+            is_patient = isinstance(error, Exception)
+            raise
+        finally:
+            with self._reporting(held, status) as is_held:
+                if is_held:
+                    self._messages.send("end", status, is_patient)
+
+    async def _attempt_async(self, held: HeldLock, work: Callable[[], Awaitable[object]]) -> object:
+        try:
+            # gather() passes a cancellation on to the work, and then raises it even if the work has swallowed it.
+            (result,) = await asyncio.gather(continue_block(work))
+        except (Exception, asyncio.CancelledError, KeyboardInterrupt, SystemExit) as error:
+            await self._end_async(held, RAISED, isinstance(error, Exception))
+            raise
+        await self._end_async(held, 0, True)
+        return result
+
+    async def _end_async(self, held: HeldLock, status: int, is_patient: bool) -> None:
+        with self._reporting(held, status) as is_held:
+            if is_held:
+                await self._messages.send_async("end", status, is_patient)
+
+    @contextlib.contextmanager
+    def _reporting(self, held: HeldLock, status: int) -> Iterator[bool]:
+        """Only log a failed report, which would hide the work's result, and could cause a retry of finished work."""
+        with _despite_loss(held):
+            is_held = held.is_held()
+            self._is_settled = is_held and status == 0
+            try:
+                yield is_held
+            except Exception as error:
+                if not self._messages.service.transport.has_caused(error):
+                    raise
+                log.error(
+                    "the job %s: the outcome of the run for %s was not stored, so it may count as lost: %s",
+                    self._messages.label,
+                    self._messages.answer["run"],
+                    error,
+                )
+
+    def _is_due(self) -> bool:
+        if self._state() != "due":
+            return False
+        if self._busy_time < self._messages.service.attempt_start_time:
+            return True
+        log.warning("%s, but this call is skipped because %s", self._describe(), self._busy)
+        return False
+
+    def _has_begun(self, held: HeldLock) -> bool:
+        state = self._state()
+        if state == "due":
+            raise held._request.lost_error("revoked", "the server no longer had it when the job was about to start")
+        self._is_settled = state != "started"
+        if not self._is_settled:
+            held.check()
+        return not self._is_settled
+
+    def _state(self) -> str:
+        """Return the state in the latest answer, unless it is an error."""
+        answer = self._messages.answer
+        state, problem = str(answer.get("state")), {"reason": answer.get("state"), "detail": answer.get("detail")}
+        if state == "failed":
+            raise JobFailedError(f"{self._describe()}; another attempt needs more retries", problem)
+        if state == "overrun":
+            raise JobFailedError(f"{self._describe()}, so the run for {answer['run']} cannot start", problem)
+        if state == "late":
+            raise UnavailableError(self._describe(), problem)
+        if state in ("running", "succeeded"):
+            log.debug("skipped %s", self._describe())
+        elif state not in ("due", "started"):
+            raise RefusedError(f"unexpected response: {answer!r}")
+        if "warning" in answer:
+            log.warning("%s; %s", self._describe(), answer["warning"])
+        return state
+
+    def _recover(self, error: FlomdError) -> float:
+        """Return the pause before the call goes on, or raise the error."""
+        if self._messages.lease:
+            # A loss changes nothing once the work has succeeded or was skipped.
+            if self._is_settled and isinstance(error, LockLostError):
+                return 0
+            raise error
+        pause = next(self._backoff)
+        if isinstance(error, LockBusyError):
+            self._busy, self._busy_time = error, self._busy_time + pause
+        elif not (isinstance(error, UnavailableError) and self._messages.search_left() > 0):
+            raise error
+        return pause
+
+    def _describe(self) -> str:
+        answer = self._messages.answer
+        holder = f" ({answer['holder']!r})" if "holder" in answer else ""
+        return f"the job {self._messages.label}: {answer['detail']}{holder}"
+
+
+@contextlib.contextmanager
+def _despite_loss(held: HeldLock) -> Iterator[None]:
+    """Keep the loss of the lock from cancelling the task."""
+    request = held._request
+    interrupt, request.interrupt = request.interrupt, lambda: None
+    try:
+        yield
+    finally:
+        request.interrupt = interrupt

@@ -1,0 +1,259 @@
+"""Jobs that run once per period. Most scenarios name their runs, so that no period can end in the middle of them."""
+
+from __future__ import annotations
+
+import json
+import re
+import time
+from datetime import datetime, timedelta, timezone
+
+from proxy import Delay, drop_request, drop_response, repeat_request, respond
+from scenarios_of_packages import TOOLS_PYTHON, run
+from service import CLIENTS, TIMEOUT, Json, eventually
+from stage import PROGRAMS, PYTHON, SHORT_TTL_MS, Stage, scenario
+
+ALL = ("python", "asyncio", "node")
+SHORT_TTL = SHORT_TTL_MS / 1000
+NO_ROUTE = respond(404, '{"type": "urn:flomd:problem:no-such-route", "detail": "no such endpoint"}')
+DRAINING = respond(503, '{"type": "urn:flomd:problem:not-ready", "detail": "the server is shutting down"}')
+
+
+class Caller:
+    """A process that calls the job with the stage's name."""
+
+    def __init__(self, stage: Stage, **options: object) -> None:
+        node = stage.client == "node"
+        command = ("node", f"{PROGRAMS}/job_driver.mjs") if node else (*PYTHON, f"{PROGRAMS}/job_driver.py")
+        self._name = stage.name
+        self.program = stage.run(*command, stage.client, json.dumps(options))
+        self.send, self.expect = self.program.send, self.program.expect
+
+    def call(self, **options: object) -> None:
+        self.send("call", **{"name": self._name, "run": "a", **options})
+
+    def start(self, **options: object) -> None:
+        self.call(**options)
+        self.expect("working")
+
+    def finish(self) -> None:
+        self.send("return")
+        self.expect("returned", result="done")
+
+    def skip(self, **options: object) -> None:
+        self.call(**options)
+        self.expect("returned", result=None)
+
+    def fail(self, error: str, text: str, **options: object) -> None:
+        self.call(**options)
+        assert text in self.expect("error", type=error)["message"]
+
+    def fake(self, method: str, *arguments: str) -> object:
+        self.send("fake", method=method, arguments=arguments)
+        return self.expect("fake").get("result")
+
+    def warnings(self, ignored: str = "in memory|waiting") -> list[str]:
+        """End the process, and return what it has logged, except that the server is in memory or slow."""
+        self.send("exit")
+        assert self.program.status() == 0
+        return [
+            line for line in self.program.output if not line.startswith(("{", "(Use ")) and not re.search(ignored, line)
+        ]
+
+
+def outcomes(stage: Stage) -> list[str]:
+    return [attempt["outcome"] for attempt in reversed(stage.service.job(stage.name)["runs"])]
+
+
+@scenario(*ALL)
+def the_server_and_the_fake_decide_alike_about_a_job(stage: Stage) -> None:
+    for is_fake in (False, True):
+        caller = Caller(stage, fake=is_fake)
+        caller.start()
+        caller.skip()
+        caller.fail("JobFailedError", "the run for b cannot start", run="b")
+        caller.send("raise")
+        caller.expect("error", type="LockBusyError")
+        caller.fail("JobFailedError", "more retries")
+        caller.start(retries=1)
+        caller.send("cancel")
+        caller.expect("cancelled")
+        caller.fail("JobFailedError", "more retries", retries=1)
+        caller.start(retries=2)
+        caller.finish()
+        caller.skip()
+        assert (caller.fake("outcomes", stage.name) if is_fake else outcomes(stage)) == [
+            "failed",
+            "failed",
+            "succeeded",
+        ]
+        assert caller.warnings() == []
+    assert stage.is_free()
+
+
+@scenario(*ALL)
+def a_job_that_returns_after_a_loss_is_not_done(stage: Stage) -> None:
+    caller = Caller(stage, fake=True)
+    caller.start(run=None, period="day")
+    caller.fake("revoke", stage.name)
+    caller.send("return")
+    caller.expect("error", type="LockLostError", reason="revoked")
+    caller.fail("JobFailedError", "more retries", run=None, period="day")
+    caller.fake("next_period")
+    caller.start(run=None, period="day")
+    caller.finish()
+    assert caller.fake("outcomes", stage.name) == ["lost", "succeeded"]
+
+
+@scenario()
+def a_job_is_lost_when_its_process_ends_or_its_hold_time_expires(stage: Stage) -> None:
+    exiting, terminated, hanging = (Caller(stage, ttl=SHORT_TTL) for _ in range(3))
+    exiting.start(name=f"{stage.name}/exit")
+    exiting.send("exit")
+    terminated.start(name=f"{stage.name}/term")
+    terminated.program.process.terminate()
+    hanging.start(name=f"{stage.name}/hang", hold=SHORT_TTL)
+
+    def are_lost() -> bool:
+        jobs = [stage.service.job(f"{stage.name}/{end}") for end in ("exit", "term", "hang")]
+        return all(job["runs"][0]["outcome"] == "lost" for job in jobs)
+
+    eventually("the losses", are_lost)
+    hanging.send("return")
+    hanging.expect("error", type="LockLostError")
+    assert are_lost()
+
+
+@scenario()
+def a_job_has_the_calendar_of_its_time_zone(stage: Stage) -> None:
+    caller = Caller(stage)
+    for hours in (-12, 14):
+        start = datetime.now(timezone(timedelta(hours=hours))) - timedelta(hours=1)
+        caller.start(run=None, period=f"day@{start:%H:%M}", timezone=f"Etc/GMT{-hours:+}", overdue_after=7200)
+        caller.finish()
+        job = stage.service.job(stage.name)
+        assert (job["runs"][0]["id"], job["overdueAfterMillis"]) == (str(start.date()), 7_200_000)
+
+
+@scenario()
+def an_early_tick_has_the_offset_of_the_time_that_it_means(stage: Stage) -> None:
+    expected = ["2027-03-28T01:59:54.000+01:00", "2027-03-28T02:59:59.998+02:00", "2027-10-31T01:59:59.998+01:00"]
+    times = [round(datetime.fromisoformat(text).timestamp() * 1000) for text in expected]
+    python = f"from flomd._once import local_time\nfor ms in {times}: print(local_time(ms / 1000, None))"
+    node = f"for (ms of {times}) console.log(require('{CLIENTS}/node/src/job-parameters.js').localTime(ms))"
+    command = ("node", "-e", node) if stage.client == "node" else (*PYTHON, "-c", python)
+    assert run(stage, *command, TZ="Europe/Rome", PYTHONPATH=f"{CLIENTS}/python/src").split() == expected
+
+
+@scenario(*ALL)
+def a_job_runs_once_although_messages_are_lost_or_repeated(stage: Stage) -> None:
+    stage.proxy.once("job/check", drop_request, drop_response)
+    for step in ("job/begin", "job/end"):
+        stage.proxy.once(step, drop_request, drop_response, NO_ROUTE, repeat_request)
+    caller = Caller(stage)
+    caller.start()
+    caller.finish()
+    assert outcomes(stage) == ["succeeded"]
+
+
+@scenario(*ALL)
+def a_job_waits_for_a_server_longer_than_a_lock_without_a_wait(stage: Stage) -> None:
+    draining = stage.new_proxy()
+    draining.once("open", *[DRAINING] * 1000)
+    stage.proxy.always = drop_request
+    callers = [Caller(stage), Caller(stage, url=draining.url)]
+    for number, caller in enumerate(callers):
+        caller.call(name=f"{stage.name}/{number}")
+    eventually("both calls", lambda: stage.proxy.seen and draining.count("open"))
+    time.sleep(12)
+    stage.proxy.always = None
+    draining.pending.clear()
+    for caller in callers:
+        caller.expect("working")
+        caller.finish()
+    assert "is waiting" in callers[0].warnings(ignored="in memory")[0]
+
+
+@scenario(*ALL)
+def a_success_is_reported_after_an_outage_that_outlasts_the_lease(stage: Stage) -> None:
+    caller = Caller(stage, ttl=SHORT_TTL)
+    caller.start()
+    stage.proxy.always = drop_request
+    caller.send("return")
+    eventually("the end of the lease", lambda: outcomes(stage) == ["lost"])
+    stage.proxy.always = None
+    caller.expect("returned", result="done")
+    assert outcomes(stage) == ["succeeded"]
+
+
+@scenario(*ALL)
+def a_report_that_fails_does_not_hide_what_the_work_did(stage: Stage) -> None:
+    caller = Caller(stage)
+    stage.proxy.once("job/end", respond(409, '{"type": "job-refused"}'))
+    caller.start()
+    caller.finish()
+    caller.start(run="b")
+    stage.proxy.once("job/end", DRAINING)
+    caller.send("cancel")
+    caller.expect("cancelled")
+    assert outcomes(stage) == ["lost", "lost"]
+    assert ["was not stored" in warning for warning in caller.warnings()] == [True, True]
+
+
+@scenario("asyncio", "node")
+def a_job_that_is_cancelled_before_its_work_uses_up_no_attempt(stage: Stage) -> None:
+    caller = Caller(stage)
+    stage.proxy.once("job/begin", *[drop_response] * 1000)
+    caller.call()
+    eventually("the beginning", lambda: outcomes(stage))
+    caller.send("cancel")
+    caller.expect("cancelled")
+    stage.proxy.pending.clear()
+    assert outcomes(stage) == ["not-started"]
+
+
+@scenario()
+def a_busy_lock_is_worth_a_warning_only_without_an_attempt(stage: Stage) -> None:
+    rival, first, second, delay = stage.rival(), Caller(stage), Caller(stage), Delay()
+    first.skip()
+    rival.release()
+    stage.proxy.once("acquire", *[delay.request] * 1000)
+    second.call()
+    assert delay.reached.wait(TIMEOUT)
+    winner = Caller(stage, url=stage.service.url)
+    winner.start()
+    stage.proxy.pending.clear()
+    delay.end()
+    second.expect("returned", result=None)
+    winner.finish()
+    assert second.warnings() == []
+    (warning,) = first.warnings()
+    assert "skipped" in warning and "the rival" in warning
+
+
+@scenario()
+def a_job_says_why_it_cannot_run(stage: Stage) -> None:
+    old = stage.new_proxy()
+    old.always = NO_ROUTE
+    caller = Caller(stage, url=[old.url, stage.proxy.url])
+    caller.fail("RefusedError", "period = 7m is invalid", period="7m")
+    caller.fail("TypeError", "period must be", run=None)
+    caller.fail("TypeError", "wait", wait=1)
+    invalid: list[Json] = [{"retries": 101}, {"overdue_after": -1}, {"timezone": "Europe/Nowhere"}]
+    for options in invalid:
+        caller.call(**options)
+        assert str(*options.values()) in caller.expect("error")["message"]
+    stage.proxy.once("job/check", respond(200, '{"state": "late", "detail": "the period ended"}'), NO_ROUTE)
+    caller.fail("UnavailableError", "the period ended")
+    caller.fail("RefusedError", "requires flomd 1.3.0")
+    assert outcomes(stage) == []
+
+
+@scenario("python")
+def a_decorated_job_looks_like_its_function(stage: Stage) -> None:
+    run(
+        stage,
+        TOOLS_PYTHON,
+        PROGRAMS / "job_decorator.py",
+        PYTHONPATH=f"{CLIENTS}/python/src",
+        DEAD_URL=stage.dead_url(),
+    )
