@@ -7,6 +7,7 @@
 #   check.sh format        formats the sources
 #   check.sh test [ARGS]   runs the scenarios with the jars in target; --help lists the arguments
 #   check.sh released [ARGS]  runs the tests of earlier releases against all libraries, also those for Java
+#   check.sh schedulers    lets real schedulers share a job through faults, which takes eight minutes
 #
 # The scenarios use the interpreter in $PYTHON, by default python3.
 set -euo pipefail
@@ -72,5 +73,6 @@ case ${1-all} in
   format) install; format ;;
   test) install; scenarios "${@:2}" ;;
   released) install; "${PYTHON:-python3}" "$clients/tests/released_tests.py" "${@:2}" ;;
-  *) echo "usage: $0 [lint | api [ARGS] | format | test [ARGS] | released [ARGS]]" >&2; exit 2 ;;
+  schedulers) install; "${PYTHON:-python3}" "$clients/tests/schedulers.py" ;;
+  *) echo "usage: $0 [lint | api [ARGS] | format | test [ARGS] | released [ARGS] | schedulers]" >&2; exit 2 ;;
 esac
