@@ -4,17 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.admin.api.ApiServer;
 import io.flomd.admin.api.ApiServer.Answer;
-import io.flomd.engine.LeaseHandle;
-import io.flomd.engine.LeaseSecret;
-import io.flomd.resource.JobMessage;
-import io.flomd.resource.RunId;
-import io.flomd.resource.UserInputName;
-import io.flomd.table.Jobs;
 import io.flomd.table.LockTable;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -150,23 +145,8 @@ class JobRoutesTest {
 
     @Test
     void refusesAndCountsJobBeyondTheLimit() {
-        LeaseHandle handle = Objects.requireNonNull(server.leases.leaseHandle(LeaseSecret.keyOf(ben), effect -> {}));
-        long millis = now.toEpochMilli();
-        for (int i = 1; i < Jobs.MAX_JOBS; i++) {
-            handle.tellJob(
-                    new JobMessage(
-                            JobMessage.Step.CHECK,
-                            UserInputName.of("/" + i),
-                            null,
-                            RunId.named("a"),
-                            1,
-                            millis,
-                            0,
-                            0,
-                            0),
-                    millis);
-        }
-        handle.close();
+        server.close();
+        server = new ApiServer(LockTable.NEWEST_LEVEL, LockLimits.INITIAL.with(TableLimit.TABLE_BYTES, 40_000));
         assertThat(state(anna, "check", call)).isEqualTo("due");
         assertThat(ask(anna, "check", call.replace("/job", "/other")).status()).isEqualTo(429);
         assertThat(server.seen).containsOnlyOnce("too many jobs");

@@ -132,8 +132,13 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
 
     /** Creates a server whose table has this level. */
     public ApiServer(int level) {
+        this(level, LockLimits.INITIAL);
+    }
+
+    public ApiServer(int level, LockLimits limits) {
         this(
                 level,
+                limits,
                 new Tokens(List.of(
                         Tokens.Source.ofText(Role.OPERATOR, OPERATOR),
                         Tokens.Source.ofText(Role.CLIENT, CLIENT),
@@ -142,21 +147,23 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     }
 
     public ApiServer(Tokens tokens) {
-        this(LockTable.NEWEST_LEVEL, tokens, null);
+        this(LockTable.NEWEST_LEVEL, LockLimits.INITIAL, tokens, null);
     }
 
     public ApiServer(ClusterPart cluster) {
-        this(LockTable.NEWEST_LEVEL, new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))), cluster);
+        this(
+                LockTable.NEWEST_LEVEL,
+                LockLimits.INITIAL,
+                new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))),
+                cluster);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the listener counts the close; the future is not needed
-    private ApiServer(int level, Tokens tokens, @Nullable ClusterPart cluster) {
+    private ApiServer(int level, LockLimits limits, Tokens tokens, @Nullable ClusterPart cluster) {
         this.tokens = tokens;
         server = new TestServer(
                 level,
-                LockLimits.INITIAL
-                        .with(TableLimit.LEASES, MAX_LEASES)
-                        .with(TableLimit.LEASES_PER_SOURCE, MAX_LEASES_OF_SOURCE),
+                limits.with(TableLimit.LEASES, MAX_LEASES).with(TableLimit.LEASES_PER_SOURCE, MAX_LEASES_OF_SOURCE),
                 AccessRules.of(List.of()),
                 (command, effects) -> {
                     effectBuffer.onApplied(command, effects);
