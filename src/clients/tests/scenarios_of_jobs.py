@@ -51,7 +51,7 @@ class Caller:
         self.send("fake", method=method, arguments=arguments)
         return self.expect("fake").get("result")
 
-    def warnings(self, ignored: str = "in memory|waiting") -> list[str]:
+    def warnings(self, ignored: str = "in memory|timed out") -> list[str]:
         """End the process, and return what it has logged, except that the server is in memory or slow."""
         self.send("exit")
         assert self.program.status() == 0
