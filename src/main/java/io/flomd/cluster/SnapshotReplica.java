@@ -28,11 +28,8 @@ import org.jspecify.annotations.Nullable;
  * segments.
  */
 final class SnapshotReplica {
-    /**
-     * When the queued entries reach this total size, a background task starts to apply them. A longer task would keep a
-     * core from the clients for milliseconds.
-     */
-    static final long LAZY_BYTES = 16 * 1024;
+    /** When the queued entries reach this total size, a background task starts to apply them. */
+    static final long LAZY_BYTES = 256 * 1024;
     /**
      * When the queued entries exceed this total size, a snapshot that is in progress is aborted. The snapshot is
      * retried later.

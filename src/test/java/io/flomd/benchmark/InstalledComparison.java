@@ -24,7 +24,7 @@ import org.springframework.util.FileSystemUtils;
 public final class InstalledComparison {
     private static final double SECONDS = 0.7;
     /** A round for the 99.9th percentile must span several garbage collections. */
-    private static final double TAIL_SECONDS = 4;
+    private static final double TAIL_SECONDS = 6;
 
     private static final double WARM_UP_SECONDS = 6;
     private static final List<Integer> CLIENTS = List.of(1, 16, 64);
