@@ -20,6 +20,7 @@ final class FlomDockerComposeConnectionDetailsFactory
     private static final class Details extends DockerComposeConnectionDetails implements FlomConnectionDetails {
         private final ServerAddress server;
 
+        @SuppressWarnings("removal") // Spring Boot 3.5 to 4.1 lack the replacement
         Details(RunningService service) {
             super(service);
             server = new ServerAddress.Tcp(service.host(), service.ports().get(ServerAddress.DEFAULT_PORT));
