@@ -24,12 +24,12 @@ class UnreadAnswersTest {
     }
 
     /**
-     * Creates a server that times out a client after two seconds. The limit for unread answers is so high that the
-     * tests never reach it.
+     * Creates a server that times out a client after this time, which already runs while a test fills the buffers. The
+     * limit for unread answers is so high that the tests never reach it.
      */
-    private static TestServer server() {
-        ServerSettings settings =
-                TestServer.with(TestServer.settings("127.0.0.1"), "keepalive", new ServerSettings.Keepalive(1, 1, 1));
+    private static TestServer server(int seconds) {
+        ServerSettings settings = TestServer.with(
+                TestServer.settings("127.0.0.1"), "keepalive", new ServerSettings.Keepalive(seconds - 1, 1, 1));
         return new TestServer(TestServer.with(settings, "maxPendingAnswerBytes", 1 << 30), EngineClock.WALL);
     }
 
@@ -60,7 +60,7 @@ class UnreadAnswersTest {
 
     @Test
     void reportsClientAsNotReadingWhenItsReceiveBufferIsFull() {
-        try (TestServer server = server();
+        try (TestServer server = server(2);
                 TestClient client = holder(server)) {
             client.send(TestClient.lockMessage("r", 0, false).repeat(200));
             await().atMost(TIMEOUT).until(() -> server.seen.contains("disconnected tcp"));
@@ -71,7 +71,7 @@ class UnreadAnswersTest {
 
     @Test
     void reportsStalledClientOnlyOnce() {
-        try (TestServer server = server();
+        try (TestServer server = server(10);
                 TestClient client = holder(server)) {
             fill(server, client);
             await().atMost(TIMEOUT).until(() -> server.seen.contains("disconnected tcp"));
@@ -81,7 +81,7 @@ class UnreadAnswersTest {
 
     @Test
     void reportsConnectionResetOnlyOnceEvenIfManyAnswersAreUnsent() {
-        try (TestServer server = server();
+        try (TestServer server = server(600);
                 TestClient client = holder(server)) {
             fill(server, client);
             client.reset();
