@@ -230,6 +230,48 @@ def a_busy_lock_is_worth_a_warning_only_without_an_attempt(stage: Stage) -> None
     assert "skipped" in warning and "the rival" in warning
 
 
+@scenario(*ALL)
+def a_job_can_wait_for_another_holder_of_its_lock(stage: Stage) -> None:
+    rival, caller = stage.rival(), Caller(stage)
+    caller.skip(wait=0)
+    caller.call(wait=600)
+    time.sleep(8)
+    rival.release()
+    caller.expect("working")
+    caller.finish()
+    caller.start(run="b", wait=0)
+    caller.finish()
+
+
+@scenario(*ALL)
+def a_job_runs_if_its_call_overtakes_the_report_of_the_previous_run(stage: Stage) -> None:
+    previous, caller = Caller(stage, url=stage.service.url), Caller(stage)
+    previous.start()
+    caller.call(run="b", wait=600)
+    eventually("a second question", lambda: stage.proxy.count("job/check") > 1)
+    previous.finish()
+    caller.expect("working")
+    caller.finish()
+    assert outcomes(stage) == ["succeeded", "succeeded"]
+
+
+@scenario("node")
+def only_the_work_of_a_job_rejects_its_call_by_default(stage: Stage) -> None:
+    caller, cut_off = Caller(stage, fake=True), Caller(stage, url=stage.dead_url(), timeout=0.5)
+    caller.start(warns=True)
+    caller.skip(run="b", warns=True)
+    caller.send("raise")
+    caller.expect("error", type="LockBusyError")
+    caller.skip(warns=True)
+    caller.start(run="c", warns=True)
+    caller.fake("revoke", stage.name)
+    caller.send("return")
+    caller.expect("returned", result=None)
+    cut_off.skip(warns=True)
+    warnings = "".join(caller.warnings() + cut_off.warnings(ignored="in memory"))
+    assert re.findall(r"ended with (\w+)Error", warnings) == ["JobFailed", "JobFailed", "LockLost", "Unavailable"]
+
+
 @scenario()
 def a_job_says_why_it_cannot_run(stage: Stage) -> None:
     old = stage.new_proxy()
@@ -237,8 +279,8 @@ def a_job_says_why_it_cannot_run(stage: Stage) -> None:
     caller = Caller(stage, url=[old.url, stage.proxy.url])
     caller.fail("RefusedError", "period = 7m is invalid", period="7m")
     caller.fail("TypeError", "period must be", run=None)
-    caller.fail("TypeError", "wait", wait=1)
-    invalid: list[Json] = [{"retries": 101}, {"overdue_after": -1}, {"timezone": "Europe/Nowhere"}]
+    caller.fail("TypeError", "keep", keep=1)
+    invalid: list[Json] = [{"retries": 101}, {"overdue_after": -1}, {"wait": -1}, {"timezone": "Europe/Nowhere"}]
     for options in invalid:
         caller.call(**options)
         assert str(*options.values()) in caller.expect("error")["message"]

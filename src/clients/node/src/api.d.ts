@@ -58,6 +58,10 @@ export interface JobOptions extends Pick<LockOptions, 'holdMs' | 'reason'> {
   retries?: number;
   /** The time from a success until the job is overdue. Defaults to one and a half periods. */
   overdueAfterMs?: number;
+  /** How long an earlier run or another holder of the lock may keep a due run from starting. Defaults to 5 seconds. */
+  waitMs?: number;
+  /** Receives the errors that are not the work's own. If it throws, the call rejects. By default, they are warnings. */
+  onError?: (error: FlomdError) => unknown;
   /** Ends the waits for a server. If it aborts while the work runs, the attempt fails even if the work returns. */
   signal?: AbortSignal;
 }
@@ -118,7 +122,7 @@ export class Client {
    * Runs the work once in each period, however many processes call this, and returns its result. Resolves to undefined
    * if the run is under way or has succeeded. Needs flomd 1.3.0.
    *
-   * An error of the work is a failure, after which calls reject with a {@link JobFailedError}.
+   * An error of the work is a failure, and rejects the call. Errors of flomd go to {@link JobOptions.onError}.
    *
    * @param name the name of the job and of its lock
    * @param period a period such as `day`, `15m` or `day@20:00`

@@ -6,9 +6,9 @@ const { basename } = require('./builtins.js').path;
 const { types } = require('./builtins.js').util;
 const { newOwner, runBlock } = require('./blocks.js');
 const { cancellable } = require('./cancellation.js');
-const { quote } = require('./errors.js');
+const { FlomdError, quote } = require('./errors.js');
 const { HeldLock } = require('./held.js');
-const { JobCall } = require('./job-call.js');
+const { JobCall, warnOfError } = require('./job-call.js');
 const { jobParameters } = require('./job-parameters.js');
 const { Request } = require('./request.js');
 const { Service } = require('./service.js');
@@ -111,18 +111,32 @@ class Client {
       throw new TypeError('the arguments must be a name, a period, an optional object with options, and the callback');
     if (types.isGeneratorFunction(/** @type {unknown} */ (work)))
       throw new TypeError('the callback is a generator function, whose work would run after the job has ended');
-    const { timezone, runId, retries, overdueAfterMs, holdMs, reason, signal, ...unknown } = options;
+    const { timezone, runId, retries, overdueAfterMs, waitMs, holdMs, reason, signal, onError, ...unknown } = options;
     rejectUnknown(unknown);
+    if (waitMs !== undefined && !(Number.isFinite(waitMs) && waitMs >= 0))
+      throw new RangeError(`waitMs must be a finite number that is not negative, not ${waitMs}`);
+    if (onError !== undefined && typeof onError !== 'function')
+      throw new TypeError(`onError must be a function, not ${quote(onError)}`);
     const parameters = jobParameters(name, period, { timezone, runId, retries, overdueAfterMs });
     const call = new JobCall(this.#service, parameters, signal);
     const caller = await newOwner();
-    const acquired = await call.acquireIfDue(() => this.#acquire(name, { waitMs: 0, holdMs, reason, signal }, caller));
-    if (!acquired) return undefined;
-    const { lock, owner } = acquired;
-    const result = await releasingOnError(lock, () => call.attempt(lock, () => runCallback(lock, owner, work)));
-    // A loss changes nothing once the work has succeeded or was skipped.
-    await lock.release().catch(() => {});
-    return result;
+    try {
+      const acquired = await call.acquireIfDue(
+        () => this.#acquire(name, { waitMs: 0, holdMs, reason, signal }, caller),
+        waitMs,
+      );
+      if (!acquired) return undefined;
+      const { lock, owner } = acquired;
+      const result = await releasingOnError(lock, () => call.attempt(lock, () => runCallback(lock, owner, work)));
+      // A loss changes nothing once the work has succeeded or was skipped.
+      await lock.release().catch(() => {});
+      return result;
+    } catch (error) {
+      if (!(error instanceof FlomdError) || error === call.errorOfWork) throw error;
+      // Many schedulers leave a rejection unhandled, which would end the application, or hide it.
+      await (onError ? onError(error) : warnOfError(name, error));
+      return undefined;
+    }
   }
 
   /**

@@ -33,6 +33,8 @@ class JobCall {
   #lease;
   /** @type {{ state?: string, run?: string, detail?: string, holder?: unknown, warning?: string }} */
   #answer = {};
+  /** @type {unknown} what the work has thrown while it had its lock */
+  errorOfWork;
 
   /**
    * @param {Service} service
@@ -51,12 +53,15 @@ class JobCall {
    * Returns the lock, or undefined if the call is skipped.
    *
    * @param {() => Promise<Acquired>} acquire does not wait for a busy lock
+   * @param {number} waitMs how long an earlier run or another holder may keep the run from starting
    */
-  async acquireIfDue(acquire) {
+  async acquireIfDue(acquire, waitMs = this.#service.attemptStartMs) {
     let busy;
-    for (let failures = 0, busyMs = 0; (await this.#ask('check')) === 'due'; failures++) {
-      if (busyMs >= this.#service.attemptStartMs) {
-        warn(`${this.#describe()}, but this call is skipped because ${busy}`);
+    for (let failures = 0, busyMs = 0; ; failures++) {
+      // After an outage, this question can overtake the report of an earlier run that has ended.
+      if (!['due', 'overrun'].includes(await this.#ask('check', busyMs < waitMs))) break;
+      if (busy && busyMs >= waitMs) {
+        warn(`${this.#describe()}, but this call is skipped because ${busy}; set waitMs to wait longer`);
         break;
       }
       const pauseMs = backoffMs(failures);
@@ -88,7 +93,10 @@ class JobCall {
       this.#signal?.throwIfAborted();
       lock.signal.throwIfAborted();
     } catch (error) {
-      if (!lock.signal.aborted) await this.#end(THROWN);
+      if (!lock.signal.aborted) {
+        this.errorOfWork = error;
+        await this.#end(THROWN);
+      }
       throw error;
     }
     await this.#end(0);
@@ -130,17 +138,17 @@ class JobCall {
    *
    * @param {string} step
    */
-  async #ask(step) {
+  async #ask(step, acceptsOverrun = false) {
     this.#signal?.throwIfAborted();
     await this.#send(step).finally(() => this.#signal?.throwIfAborted());
     const { state = '', run, detail, warning } = this.#answer;
     const problem = { reason: state, detail };
     if (state === 'failed')
       throw new JobFailedError(`${this.#describe()}; another attempt needs more retries`, problem);
-    if (state === 'overrun')
+    if (state === 'overrun' && !acceptsOverrun)
       throw new JobFailedError(`${this.#describe()}, so the run for ${run} cannot start`, problem);
     if (state === 'late') throw new UnavailableError(this.#describe(), problem);
-    if (!['due', 'started', 'running', 'succeeded'].includes(state))
+    if (!['due', 'started', 'running', 'succeeded', 'overrun'].includes(state))
       throw new RefusedError(`unexpected response: ${quote(this.#answer)}`);
     if (warning) warn(`${this.#describe()}; ${warning}`);
     return state;
@@ -197,4 +205,13 @@ function warn(message) {
   process.emitWarning(message, 'FlomdWarning');
 }
 
+/**
+ * @param {string} name
+ * @param {Error} error
+ */
+function warnOfError(name, error) {
+  warn(`a call of ${quote(name)} has ended with ${error}`);
+}
+
 exports.JobCall = JobCall;
+exports.warnOfError = warnOfError;

@@ -19,13 +19,15 @@ async function work() {
 }
 
 for await (const line of createInterface(process.stdin)) {
-  const { command, name, period = null, run, overdue_after: overdue, hold, ...given } = JSON.parse(line);
+  const { command, name, period = null, run, overdue_after: overdue, hold, wait, warns, ...given } = JSON.parse(line);
   if (command === 'call') {
     const { signal } = (controller = new AbortController());
     const options = {
       runId: run ?? undefined,
       overdueAfterMs: millis(overdue),
       holdMs: millis(hold),
+      waitMs: millis(wait),
+      onError: warns ? undefined : (/** @type {Error} */ error) => Promise.reject(error),
       signal,
       ...given,
     };

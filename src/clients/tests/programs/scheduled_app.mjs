@@ -14,16 +14,13 @@ async function tick() {
   const minute = Math.floor(Math.round(Date.now() / 1000) / 60);
   if (existsSync(`absent-node-${minute}`)) return;
   note(minute, 'call');
-  try {
-    await locks.oncePer('/shared', 'minute', async () => {
-      note(minute, 'start');
-      while (existsSync(`hold-${minute}`)) await sleep(100);
-      note(minute, 'done');
-    });
-  } catch (error) {
-    if (!(error instanceof JobFailedError)) throw error;
-    note(minute, 'told');
-  }
+  const onError = (/** @type {Error} */ error) =>
+    error instanceof JobFailedError ? note(minute, 'told') : console.error(error);
+  await locks.oncePer('/shared', 'minute', { onError }, async () => {
+    note(minute, 'start');
+    while (existsSync(`hold-${minute}`)) await sleep(100);
+    note(minute, 'done');
+  });
 }
 
 if (cluster.isPrimary) {

@@ -106,6 +106,7 @@ class Client:
         run_id: str | Callable[..., str] | None = None,
         retries: int = 0,
         overdue_after: float | None = None,
+        wait: float | None = None,
         hold: float | None = None,
         reason: str | None = None,
         on_lost: Callable[[LockLostError], object] | None = None,
@@ -123,9 +124,10 @@ class Client:
             run_id: Identifies the run instead of the period. A function receives the arguments of each call.
             retries: How many failed or lost attempts at the run may precede that of a call.
             overdue_after: Seconds from a success until the job is overdue. Defaults to one and a half periods.
+            wait: Seconds for which an earlier run or another holder may keep a due run from starting. Defaults to 5.
         """
         lock = self.lock(name, wait=0, hold=hold, reason=reason, on_lost=on_lost)
-        return OncePer(self._service, lock, name, period, timezone, run_id, retries, overdue_after)
+        return OncePer(self._service, lock, name, period, timezone, run_id, retries, overdue_after, wait)
 
 
 def _texts(*names: str) -> Sequence[str]:

@@ -24,8 +24,9 @@ class JobCall:
     Work that has lost its lock reports nothing, because it may have returned early. The server records the loss.
     """
 
-    def __init__(self, lock: Lock, messages: JobMessages) -> None:
+    def __init__(self, lock: Lock, wait: float | None, messages: JobMessages) -> None:
         self._lock = lock
+        self._wait = messages.service.attempt_start_time if wait is None else wait
         self._messages = messages
         self._busy: LockBusyError | None = None
         self._busy_time = 0.0
@@ -130,11 +131,15 @@ class JobCall:
                 )
 
     def _is_due(self) -> bool:
+        may_wait = self._busy_time < self._wait
+        # After an outage, a question can overtake the report of an earlier run that has ended.
+        if may_wait and self._messages.answer.get("state") == "overrun":
+            return True
         if self._state() != "due":
             return False
-        if self._busy_time < self._messages.service.attempt_start_time:
+        if may_wait or not self._busy:
             return True
-        log.warning("%s, but this call is skipped because %s", self._describe(), self._busy)
+        log.warning("%s, but this call is skipped because %s; set wait to wait longer", self._describe(), self._busy)
         return False
 
     def _has_begun(self, held: HeldLock) -> bool:

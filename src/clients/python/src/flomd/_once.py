@@ -42,6 +42,7 @@ class OncePer:
         run_id: str | Callable[..., str] | None,
         retries: int,
         overdue_after: float | None,
+        wait: float | None,
     ) -> None:
         if not (isinstance(period, str) or (period is None and run_id is not None)):
             raise TypeError(f"period must be a string such as 'day' or '15m', or None with a run_id, not {period!r}")
@@ -51,6 +52,9 @@ class OncePer:
             raise ValueError(f"retries must be an integer from 0 to {MAX_RETRIES}, not {retries!r}")
         if not (overdue_after is None or (isinstance(overdue_after, (int, float)) and 0 < overdue_after < math.inf)):
             raise ValueError(f"overdue_after must be a positive number of seconds, not {overdue_after!r}")
+        if not (wait is None or (isinstance(wait, (int, float)) and 0 <= wait < math.inf)):
+            raise ValueError(f"wait must be a finite number of seconds that is not negative, not {wait!r}")
+        self._wait = wait
         self._service = service
         self._lock = lock
         self._zone = zoneinfo.ZoneInfo(timezone) if isinstance(timezone, str) else timezone
@@ -87,7 +91,7 @@ class OncePer:
     def _call(self, args: tuple[object, ...], kwargs: dict[str, object]) -> JobCall:
         run_id = _require_id(self._run_id(*args, **kwargs)) if callable(self._run_id) else self._run_id
         parameters = {**self._job, "runId": run_id, "began": local_time(wall_clock(), self._zone)}
-        return JobCall(self._lock, JobMessages(self._service(), parameters))
+        return JobCall(self._lock, self._wait, JobMessages(self._service(), parameters))
 
 
 def local_time(now: float, zone: datetime.tzinfo | None) -> str:
