@@ -42,6 +42,10 @@ public final class JobCall {
     /** How often a caller that waits between attempts renews its host's place, and looks for a success. */
     private static final long RETRY_CHECK_MILLIS = 10_000;
 
+    /** How long the caller of an earlier run may need to reconnect after an outage, and to report its outcome. */
+    private static final long LATE_REPORT_MILLIS = 10_000;
+
+    private static final long LATE_REPORT_CHECK_MILLIS = 500;
     private static final long FIRST_ATTEMPT_CHECK_MILLIS = 100;
     private static final String NOT_DELAYED =
             "this retry was not delayed, because that requires flomd 1.3.0 and table level 7";
@@ -65,6 +69,7 @@ public final class JobCall {
     /** What the questions add to {@link #first}, until a server turns out not to support it. */
     private JobMessage.Details details;
 
+    private volatile boolean hasMetOutage;
     private boolean lacksRetryDelay;
     private JobVerdict verdict = JobVerdict.DUE;
     private long retryInMillis;
@@ -99,7 +104,7 @@ public final class JobCall {
         this.lease = client.lease;
         this.secret = lease.newSecret();
         this.request = request;
-        this.onOutage = onOutage;
+        this.onOutage = onOutage.andThen(outage -> hasMetOutage = true);
         this.first = once.firstMessage(request.resource(), UUID.randomUUID().getLeastSignificantBits(), nowMillis);
         this.caller = caller;
         this.details = once.details(caller.program(), nowMillis);
@@ -238,7 +243,14 @@ public final class JobCall {
     public boolean isDue() throws InterruptedException {
         // Opening the lease first also rules out the original server, which would exit on a long message.
         serverWait(leftMillis()).connect(client);
-        return !hasOutcome(ask(Step.CHECK, leftMillis()));
+        FlomMessage.LockAnswer answer = question(Step.CHECK, leftMillis());
+        // An earlier run may have ended during the outage, and this question may have overtaken its report.
+        long end = hasMetOutage ? Math.min(waitMillis, elapsedMillis() + LATE_REPORT_MILLIS) : 0;
+        while (verdictOf(answer) == JobVerdict.OVERRUN && elapsedMillis() < end) {
+            client.calls.pause(LATE_REPORT_CHECK_MILLIS);
+            answer = question(Step.CHECK, leftMillis());
+        }
+        return !hasOutcome(read(answer));
     }
 
     private static boolean hasOutcome(JobVerdict verdict) {
@@ -387,6 +399,10 @@ public final class JobCall {
     }
 
     private JobVerdict ask(Step step, long limitMillis) throws InterruptedException {
+        return read(question(step, limitMillis));
+    }
+
+    private FlomMessage.LockAnswer question(Step step, long limitMillis) throws InterruptedException {
         secret = Objects.requireNonNullElse(lease.secret(), secret);
         // The server may have stored a beginning whose confirmation is missing.
         WaitRule wait =
@@ -394,12 +410,12 @@ public final class JobCall {
         FlomMessage.LockAnswer answer =
                 send(step, 0, Call.begin(client.settings(), true).waiting(wait));
         if (verdictOf(answer) != JobVerdict.REFUSED || first.with(details).isPlain()) {
-            return read(answer);
+            return answer;
         }
         // A server below table level 7 refuses the details. Any other refusal will be repeated without them.
         lacksRetryDelay = details.retryAfterMillis() > 0;
         details = JobMessage.Details.NONE;
-        return ask(step, limitMillis);
+        return question(step, limitMillis);
     }
 
     private FlomMessage.LockAnswer send(Step step, int status, Call call) throws InterruptedException {

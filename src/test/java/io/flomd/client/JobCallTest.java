@@ -10,7 +10,9 @@ import io.flomd.server.TestServer;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
+import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
+import io.flomd.testing.TcpRelay;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -61,9 +64,12 @@ class JobCallTest {
     }
 
     private FlomClient client(long afterMidnightMillis) {
+        return client(afterMidnightMillis, server.address().getPort());
+    }
+
+    private FlomClient client(long afterMidnightMillis, int port) {
         FlomClient client = new FlomClient(
-                ClientSettings.builder(
-                                ServerAddress.tcp("127.0.0.1", server.address().getPort()))
+                ClientSettings.builder(ServerAddress.tcp("127.0.0.1", port))
                         .lease(LIMIT)
                         .build(),
                 ClientObserver.NONE,
@@ -231,6 +237,28 @@ class JobCallTest {
                     .hasMessageContaining("so the run for 2026-12-30 cannot start");
         });
         assertThat(run(client(0), DAILY)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callerThatHasMetAnOutageAllowsForALateReportOfTheEarlierRun(boolean hasEnded) throws Exception {
+        JobCall earlier = new JobCall(client(-60_000), JOB, DAILY, outage -> {});
+        HeldLock lock = earlier.acquire();
+        int port = FreePorts.one();
+        CompletableFuture<FlomException> outage = new CompletableFuture<>();
+        Future<HeldLock> next = threads.submit(new JobCall(client(0, port), JOB, DAILY, outage::complete)::acquire);
+        assertThat(outage).succeedsWithin(LIMIT);
+        TcpRelay relay = new TcpRelay(port, server.address().getPort());
+        try (relay) {
+            await().atMost(LIMIT).until(() -> told(JobMessage.Step.CHECK) > 2);
+            if (hasEnded) {
+                earlier.end(0);
+                lock.release();
+                next.get().release();
+            } else {
+                assertThatThrownBy(next::get).hasMessageContaining("so the run for 2026-12-30 cannot start");
+            }
+        }
     }
 
     @Test
