@@ -110,7 +110,7 @@ cluster() {
     upgrade_nodes 3
     # The pods keep the earlier image, and are replaced together when the node secret changes.
     upgrade --set updateStrategy.type=OnDelete
-    follow src/docs/upgrading.md 'resource-policy=keep'
+    follow src/docs/upgrading-from-0.x.md 'resource-policy=keep'
     rotate_and_roll_back
     held
 }

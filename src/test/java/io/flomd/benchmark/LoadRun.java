@@ -14,9 +14,9 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Measures the lock throughput over loopback, and compares it with Redis and with a baseline server that only sends a
- * fixed response. It prints a table for {@code src/docs/performance.md}, in which each number is the median of all
- * rounds. All servers keep running and are measured alternately, so that background load affects them equally. The load
- * generator and the baseline server are compiled from {@code src/test/c}.
+ * fixed response. It prints a table in which each number is the median of all rounds. All servers keep running and are
+ * measured alternately, so that background load affects them equally. The load generator and the baseline server are
+ * compiled from {@code src/test/c}.
  *
  * <p>Usage: {@code LoadRun flomd.jar [TABLE [rounds [seconds [word]]]]}. If a word is given, only the workloads whose
  * title contains it are measured.

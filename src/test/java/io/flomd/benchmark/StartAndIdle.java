@@ -18,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares the startup time and the idle resource usage of two flomd builds and of etcd, and prints the table for
- * {@code src/docs/performance.md}. Requires Linux, a C compiler, etcd and etcdctl.
+ * Compares the startup time and the idle resource usage of two flomd builds and of etcd. Requires Linux, a C compiler,
+ * etcd and etcdctl.
  *
  * <p>Startup and load are measured for one build at a time, in alternating order. Idle usage is measured for all three
  * clusters at the same time.

@@ -16,7 +16,7 @@ import java.util.Random;
 
 /**
  * Measures the time to acquire and release a lock in a table with 1,000 to 1,000,000 resources, holders or waiters, and
- * the heap that each of them uses. It prints a table for {@code src/docs/performance.md}, which explains how to run it.
+ * the heap that each of them uses. {@code src/docs/development/benchmarks.md} explains how to run it.
  */
 final class TableGrowth {
     private static final int[] SIZES = {1_000, 10_000, 100_000, 1_000_000};

@@ -107,7 +107,7 @@ class HelmUpgradeIT {
     @Test
     void upgradesFromIncompatibleReleaseByFirstStoppingAllPods() {
         installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
-        String commands = block("src/docs/upgrading.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
+        String commands = block("src/docs/upgrading-from-0.x.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
         int switchedOff = commands.indexOf("\n") + 1;
         succeed(commands.substring(0, switchedOff));
         assertThat(api.takeChanges())

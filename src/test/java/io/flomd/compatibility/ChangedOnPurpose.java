@@ -54,9 +54,9 @@ final class ChangedOnPurpose {
                 : line.equals(changed);
     }
 
-    /** Returns the rows and list items that changed.txt quotes, but that are missing from upgrading.md. */
+    /** Returns the rows and list items that changed.txt quotes, but that are missing from the pages on upgrading. */
     static List<String> rowsWithoutPage() {
-        String page = read(PAGE);
+        String page = read(PAGE) + read(PAGE.resolveSibling("upgrading-from-0.x.md"));
         return lines().stream()
                 .filter(line -> line.startsWith("# "))
                 .map(line -> line.substring(2))

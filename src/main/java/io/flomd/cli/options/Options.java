@@ -267,7 +267,9 @@ public final class Options {
     public static final Option.Int HEARTBEAT = add(own(OptionGroup.NETWORK, "heartbeat")
             .key(FlomConfKey.HEARTBEAT)
             .byDefault("20s")
-            .integer(Argument.TIME, "The longest interval between heartbeats; 0 disables them."));
+            .integer(
+                    Argument.TIME,
+                    "An upper limit for the interval between heartbeats, which is normally 10s; 0 disables them."));
     public static final Option.Text TLS_CERTIFICATE = add(ofFlom(OptionGroup.NETWORK, "tls-certificate")
             .key(FlomConfKey.TLS_CERTIFICATE)
             .text(

@@ -10,8 +10,8 @@ import java.util.concurrent.ExecutionException;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Compares the Java client with other lock libraries, each with its server on this machine, and prints the table for
- * {@code src/docs/performance.md}. Requires Redis, etcd and PostgreSQL.
+ * Compares the Java client with other lock libraries, each with its server on this machine. Requires Redis, etcd and
+ * PostgreSQL.
  *
  * <p>Usage: {@code Peers flomd.jar [rounds [seconds]]}
  */
