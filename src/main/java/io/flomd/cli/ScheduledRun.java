@@ -105,7 +105,7 @@ final class ScheduledRun {
         int status = settings.trustsExitStatus ? exitStatus : interruption.statusOfJob(exitStatus);
         if (status != exitStatus) {
             explanation = "resource '" + settings.resourceName() + "': the command exited with status 0 after SIG"
-                    + SignalTable.shortName(interruption.signal()) + ", so the run counts as failed with status "
+                    + SignalTable.shortName(interruption.signal()) + ", so flom reports a failure with status "
                     + status
                     + "; if it finishes its work despite the signal, add " + Options.TRUST_EXIT_STATUS;
         } else if (status != 0) {

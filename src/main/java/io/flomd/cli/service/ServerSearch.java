@@ -166,9 +166,10 @@ public final class ServerSearch {
     private void printSearch(FlomException why) {
         String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
         String message = EscapedText.of(String.valueOf(why.getMessage()));
+        long millis = remaining().searchMillis();
         context.output()
                 .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; retrying for up to "
-                        + TimeWithUnit.of(remaining().searchMillis()));
+                        + TimeWithUnit.of(millis < 1_000 ? millis : (millis + 999) / 1_000 * 1_000));
     }
 
     private void startServerOrThrow(FlomException missing) {
