@@ -14,12 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param onTooManyJobs counts a job that the table has no room for
  */
 public record JobAnswers(LockEngine engine, Runnable onTooManyJobs) {
+    private static final long ASK_AGAIN_MILLIS = 2_000;
     private static final String IN_MEMORY =
             "the server keeps its records of runs in memory, so the job can run again after a restart; make the server persistent";
 
     /** Returns the answer to a message that the engine has applied with this time of day. */
     public JobAnswer to(LeaseKey lease, JobMessage message, long wallMillis) {
-        JobAnswer answer = engine.query(table -> table.jobs().answer(lease, message, wallMillis));
+        long outageMicros = engine.latestOutageMicros();
+        JobAnswer answer = engine.query(table -> {
+            JobAnswer decided = table.jobs().answer(lease, message, wallMillis);
+            return table.jobs().isBlockedBySilentClient(lease, message, decided.verdict(), outageMicros)
+                    ? decided.withRetryIn(ASK_AGAIN_MILLIS)
+                    : decided;
+        });
         if (answer.verdict() == JobVerdict.AT_LIMIT) {
             onTooManyJobs.run();
         }

@@ -42,7 +42,7 @@ public final class JobCall {
     /** How often a caller that waits between attempts renews its host's place, and looks for a success. */
     private static final long RETRY_CHECK_MILLIS = 10_000;
 
-    /** How long the caller of an earlier run may need to reconnect after an outage, and to report its outcome. */
+    /** How long the report of an earlier run may take after the last sign of an outage. */
     private static final long LATE_REPORT_MILLIS = 10_000;
 
     private static final long LATE_REPORT_CHECK_MILLIS = 500;
@@ -69,7 +69,9 @@ public final class JobCall {
     /** What the questions add to {@link #first}, until a server turns out not to support it. */
     private JobMessage.Details details;
 
-    private volatile boolean hasMetOutage;
+    /** Until this time of the call, an earlier run may only seem to be going, because its report is late. */
+    private long lateReportUntilMillis;
+
     private boolean lacksRetryDelay;
     private JobVerdict verdict = JobVerdict.DUE;
     private long retryInMillis;
@@ -104,7 +106,7 @@ public final class JobCall {
         this.lease = client.lease;
         this.secret = lease.newSecret();
         this.request = request;
-        this.onOutage = onOutage.andThen(outage -> hasMetOutage = true);
+        this.onOutage = onOutage.andThen(outage -> allowForLateReport());
         this.first = once.firstMessage(request.resource(), UUID.randomUUID().getLeastSignificantBits(), nowMillis);
         this.caller = caller;
         this.details = once.details(caller.program(), nowMillis);
@@ -243,14 +245,7 @@ public final class JobCall {
     public boolean isDue() throws InterruptedException {
         // Opening the lease first also rules out the original server, which would exit on a long message.
         serverWait(leftMillis()).connect(client);
-        FlomMessage.LockAnswer answer = question(Step.CHECK, leftMillis());
-        // An earlier run may have ended during the outage, and this question may have overtaken its report.
-        long end = hasMetOutage ? Math.min(waitMillis, elapsedMillis() + LATE_REPORT_MILLIS) : 0;
-        while (verdictOf(answer) == JobVerdict.OVERRUN && elapsedMillis() < end) {
-            client.calls.pause(LATE_REPORT_CHECK_MILLIS);
-            answer = question(Step.CHECK, leftMillis());
-        }
-        return !hasOutcome(read(answer));
+        return !hasOutcome(ask(Step.CHECK, leftMillis()));
     }
 
     private static boolean hasOutcome(JobVerdict verdict) {
@@ -399,7 +394,35 @@ public final class JobCall {
     }
 
     private JobVerdict ask(Step step, long limitMillis) throws InterruptedException {
-        return read(question(step, limitMillis));
+        long start = elapsedMillis();
+        FlomMessage.LockAnswer answer = question(step, limitMillis);
+        for (long pause = pauseAfter(answer);
+                pause > 0 && pause < limitMillis - (elapsedMillis() - start);
+                pause = pauseAfter(answer)) {
+            client.calls.pause(pause);
+            serverWait(leftMillis()).connect(client);
+            answer = question(step, leftMillis());
+        }
+        return read(answer);
+    }
+
+    /**
+     * Returns when to ask again, or 0 if the answer is final. It is not final if the client that turns this call away
+     * may have died, or may have finished during an outage.
+     */
+    private long pauseAfter(FlomMessage.LockAnswer answer) {
+        LeaseReplyAttributes reply = answer.lease();
+        boolean isOverrun = verdictOf(answer) == JobVerdict.OVERRUN;
+        boolean isTurnedAway = isOverrun || verdictOf(answer) == JobVerdict.HOST_WAITS;
+        if (isTurnedAway && reply != null && reply.leftMillis() > 0 && request.mayWait()) {
+            allowForLateReport();
+            return reply.leftMillis();
+        }
+        return isOverrun && elapsedMillis() < lateReportUntilMillis ? LATE_REPORT_CHECK_MILLIS : 0;
+    }
+
+    private void allowForLateReport() {
+        lateReportUntilMillis = elapsedMillis() + LATE_REPORT_MILLIS;
     }
 
     private FlomMessage.LockAnswer question(Step step, long limitMillis) throws InterruptedException {

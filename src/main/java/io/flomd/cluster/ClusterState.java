@@ -80,6 +80,9 @@ final class ClusterState {
     /** Value of {@link #monotonicMicros} at which the leader's term began. */
     private long termZeroMicros;
 
+    /** The monotonic time at which the term last changed, or -1. It affects no command, so snapshots omit it. */
+    private long termChangeMicros = -1;
+
     private long leaseMicros;
     private int originNode;
 
@@ -224,6 +227,7 @@ final class ClusterState {
             locks = new LockTable(level, settings.limits(), settings.zone(), head.wallMicros());
         }
         term = head.term();
+        termChangeMicros = monotonicMicros;
         termZeroMicros = monotonicMicros - head.elapsedMicros();
         // The new leader may use a different lease time. Nodes that have not seen this entry yet still rely on the
         // previous one, so renew the leases for the longer of the two times.
@@ -237,6 +241,10 @@ final class ClusterState {
             configure(start.settings(), head.wallMicros());
             locks.raiseToken(head.wallMicros());
         }
+    }
+
+    long termChangeMicros() {
+        return termChangeMicros;
     }
 
     private void configure(LockCommand.Configure wanted, long wallMicros) {

@@ -6,11 +6,11 @@ import io.flomd.resource.RunId;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each host one place to wait for a run, so that frequent callers do not pile up behind a job that hangs. A lease
@@ -29,7 +29,7 @@ final class JobWaiters {
 
     private final LockTable table;
     private final Map<SessionId, List<Place>> byLease = new TreeMap<>();
-    private final Set<Place> taken = new LinkedHashSet<>();
+    private final Map<Place, SessionId> taken = new LinkedHashMap<>();
 
     JobWaiters(LockTable table) {
         this.table = table;
@@ -44,14 +44,16 @@ final class JobWaiters {
         return byLease.getOrDefault(lease, List.of());
     }
 
-    boolean isTakenByOther(Session lease, JobMessage message) {
-        Place place = new Place(message.job(), message.run(), hostOf(lease.info));
-        return taken.contains(place) && !of(lease.id).contains(place);
+    /** Returns the other lease that has the place of this caller's host, or null. */
+    @Nullable
+    SessionId otherWaiter(Session lease, JobMessage message) {
+        SessionId waiter = taken.get(new Place(message.job(), message.run(), hostOf(lease.info)));
+        return lease.id.equals(waiter) ? null : waiter;
     }
 
     void add(Session lease, ResourceName job, RunId run) {
         Place place = new Place(job, run, hostOf(lease.info));
-        if (taken.add(place)) {
+        if (taken.putIfAbsent(place, lease.id) == null) {
             List<Place> places = byLease.computeIfAbsent(lease.id, id -> new ArrayList<>(1));
             places.add(place);
             table.memory.add(bytesOf(place));

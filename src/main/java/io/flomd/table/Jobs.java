@@ -111,12 +111,34 @@ public final class Jobs {
         JobAnswer answer =
                 JobRules.decide(job == null ? JobHistory.empty(message.job(), nowMillis) : job, message, nowMillis);
         Lease lease = table.leases.find(key);
-        return lease != null && mustWait(message, answer) && waiters.isTakenByOther(lease.session, message)
+        return lease != null && mustWait(message, answer) && waiters.otherWaiter(lease.session, message) != null
                 ? new JobAnswer(
                         JobVerdict.HOST_WAITS,
                         "another caller on this host is already waiting, and " + answer.reason(),
                         answer.holder())
                 : answer;
+    }
+
+    /**
+     * Whether a caller is turned away because of a client that may be dead: the holder of an earlier run, or the waiter
+     * of the caller's host. Its lease will be renewed or expire, so the caller should ask again.
+     *
+     * @param outageMicros the monotonic time of the latest outage. No earlier renewal shows that a client is alive
+     */
+    public boolean isBlockedBySilentClient(LeaseKey key, JobMessage message, JobVerdict verdict, long outageMicros) {
+        JobHistory job = byName.get(message.job());
+        JobRun running = job == null ? null : job.running();
+        Lease caller = table.leases.find(key);
+        SessionId blocker = null;
+        if (verdict == JobVerdict.OVERRUN && running != null) {
+            blocker = running.holder().lease();
+        } else if (verdict == JobVerdict.HOST_WAITS && caller != null) {
+            blocker = waiters.otherWaiter(caller.session, message);
+        }
+        Session session = blocker == null ? null : table.sessions.get(blocker);
+        return session != null
+                && session.lease != null
+                && session.lease.isSilent(table.state.monotonicMicros, outageMicros);
     }
 
     private static boolean mustWait(JobMessage message, JobAnswer answer) {

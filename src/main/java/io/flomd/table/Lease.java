@@ -163,6 +163,14 @@ final class Lease extends DeadlineQueue.Item {
         }
     }
 
+    /** Whether the client has not returned after an outage, or owes the renewal that follows a third of the TTL. */
+    boolean isSilent(long nowMicros, long outageMicros) {
+        long renewedMicros = deadlineMicros() - ttlMicros;
+        return (session.promise != null && session.promise.isAbsent)
+                || renewedMicros <= outageMicros
+                || nowMicros - renewedMicros > ttlMicros / 3;
+    }
+
     void add(CompoundRequest compound) {
         requests.put(compound.number, new Request(compound.arrival, compound));
         leases.count(1);

@@ -19,6 +19,7 @@ import io.flomd.table.model.LockView;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.ServerPlace;
+import io.flomd.testing.TcpRelay;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;
 import io.flomd.wire.FlomMessage;
@@ -356,6 +357,39 @@ class OrderlyRestartIT {
     }
 
     /** Prints how long the stop takes. The server is a process of its own, which halves the need for descriptors. */
+    /** Without a grace time, the restart is like a crash: the leases get no promise. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0s", "5m"})
+    void callersThatDiedWithTheServerTurnNoJobAway(String grace) throws Exception {
+        options.add("--flom.cluster.restart-grace=" + grace);
+        start("data");
+        LockRequest job = LockRequest.ofText("/nightly");
+        OncePer monday = OncePer.runId("monday").withRetries(1);
+        try (TcpRelay relay = new TcpRelay(0, port)) {
+            assertThat(new JobCall(client(relay.port(), true), job, monday, outage -> {}).acquire())
+                    .isNotNull();
+            Future<Boolean> dead = call(client(relay.port(), true), job, monday);
+            await().atMost(LIMIT).until(() -> engine().query(table -> table.isAwaited(job.resource())));
+            server.close();
+            assertThat(dead).isNotDone();
+        }
+        start("data");
+        LockView.Resource before = engine().query(WholeTable::view).resources().get(0);
+
+        Future<Boolean> retry = call(client(port, true), job, monday);
+        Future<Boolean> next = call(client(port, true), job, OncePer.runId("tuesday"));
+        await().during(Duration.ofSeconds(3)).atMost(LIMIT).until(() -> !retry.isDone() && !next.isDone());
+        next.cancel(true);
+        engine().revoke(before.waiters().get(0).session(), "instead of its expiry");
+        engine().revoke(before.holders().get(0).session(), "instead of its expiry");
+
+        assertThat(retry).succeedsWithin(LIMIT).isEqualTo(true);
+    }
+
+    private Future<Boolean> call(FlomClient client, LockRequest job, OncePer once) {
+        return threads.submit(() -> client.runOnce(job, once, lock -> {}));
+    }
+
     @Test
     @Tag("release")
     void promisesTenThousandSessions() throws Exception {

@@ -109,6 +109,10 @@ class JobsTest {
             return table.jobs().answer(key, message, now).verdict();
         }
 
+        boolean isBlockedBySilentClient(long outageMicros) {
+            return table.jobs().isBlockedBySilentClient(key, message(Step.WAIT, 0), tell(Step.WAIT), outageMicros);
+        }
+
         JobVerdict begin(LockMode mode) {
             apply(new LeaseCommand.Acquire(
                     key, 1, 0, new AcquireRequest(name, mode, 0, true, true, 0), new LockTimes(0, 500_000, 0)));
@@ -174,6 +178,18 @@ class JobsTest {
         assertThat(new Caller("a").tell(Step.WAIT)).isEqualTo(JobVerdict.RUNNING);
         apply(new LeaseCommand.End(first.key, 0));
         assertThat(new Caller("b").tell(Step.WAIT)).isEqualTo(JobVerdict.RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"333333, -1, false", "333334, -1, true", "1, 0, true"})
+    void blockerIsSilentAfterAMissedRenewalOrAnOutage(long nowMicros, long outageMicros, boolean isSilent) {
+        new Caller("a").begin(LockMode.EX);
+        new Caller("b").tell(Step.WAIT);
+        apply(new LockCommand.Tick(0, nowMicros, true));
+        assertThat(new Caller("b").isBlockedBySilentClient(outageMicros)).isEqualTo(isSilent);
+        assertThat(new Caller("c").isBlockedBySilentClient(outageMicros)).isFalse();
+        now += DAY;
+        assertThat(new Caller("c").isBlockedBySilentClient(outageMicros)).isEqualTo(isSilent);
     }
 
     @Test

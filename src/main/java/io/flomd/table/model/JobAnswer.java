@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason a short ASCII text for the user
  * @param holder the client whose attempt the reason describes, or null
  * @param warning an ASCII text that the caller should show, or null
- * @param retryInMillis with {@link JobVerdict#FAILED}, how soon the caller may try again; 0 for never
+ * @param retryInMillis how soon a caller that is turned away may try again; 0 for never
  */
 public record JobAnswer(
         JobVerdict verdict,
