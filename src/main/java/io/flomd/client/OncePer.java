@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class OncePer {
     private static final long MINUTE_MILLIS = 60_000;
 
+    /** How long before the end of its period a call in an application stops waiting. */
+    private static final long TRIGGER_MARGIN_MILLIS = 2_000;
+
     private final @Nullable JobPeriod period;
     private final @Nullable RunId named;
     private final int retries;
@@ -159,6 +162,14 @@ public final class OncePer {
             return period.minutes() * MINUTE_MILLIS;
         }
         return millisOf(period, period.endOf(minuteOf(period, nowMillis))) - nowMillis;
+    }
+
+    /**
+     * Like {@link #waitMillis}, but ends a little earlier. An application's scheduler drops the next period's trigger
+     * if the previous call has not returned by then.
+     */
+    long libraryWaitMillis(long nowMillis) {
+        return period == null ? Long.MAX_VALUE : waitMillis(nowMillis) - TRIGGER_MARGIN_MILLIS;
     }
 
     /**

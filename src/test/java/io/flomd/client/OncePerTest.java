@@ -45,6 +45,7 @@ class OncePerTest {
         JobMessage message = once.firstMessage(ResourceName.of("/a b"), 1, millis(time));
         assertThat(message.run()).hasToString(run);
         assertThat(millis(time) + once.waitMillis(millis(time))).isEqualTo(millis(end));
+        assertThat(millis(time) + once.libraryWaitMillis(millis(time))).isEqualTo(millis(end) - 2_000);
         assertThat(JobMessage.decode(message.encode())).isEqualTo(message);
         JobMessage next = message.with(once.details("backup", millis(end)));
         assertThat(next.details().periodStartMillis()).isEqualTo(millis(end));
