@@ -159,6 +159,22 @@ class LongOutageTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shutdownOutlastsAShortOutage(boolean hasLease) {
+        try (TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 10));
+                ServerPlace place = new ServerPlace(0);
+                FlomClient client = new FlomClient(ClientSettings.builder(ServerAddress.tcp("127.0.0.1", place.port()))
+                        .lease(hasLease ? LIMIT : null)
+                        .build())) {
+            JobLocks.beginShutdown(client);
+            CompletableFuture<HeldLock> call = client.acquireAsync(request("/a", 300));
+            await().atMost(LIMIT).until(() -> client.calls.failover.outage() != null);
+            place.begin(server.address().getPort());
+            assertThat(call).succeedsWithin(LIMIT);
+        }
+    }
+
     @Test
     void shutdownEndsAWaitOnlyWhenTheLastLockIsReleased() throws Exception {
         TestServer server = new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 10));
@@ -171,7 +187,9 @@ class LongOutageTest {
             place.end();
             JobLocks.beginShutdown(client);
             CompletableFuture<HeldLock> inner = client.acquireAsync(request("/inner", 300));
-            await().atMost(LIMIT).until(() -> client.calls.outageLimit.isOlderThan(0, System.nanoTime()));
+            await().atMost(LIMIT).until(() -> client.calls.outageLimit.isTooOldForShutdown(System.nanoTime()));
+            int visits = place.visits();
+            await().atMost(LIMIT).until(() -> place.visits() > visits + 1);
             assertThat(inner).isNotDone();
             outer.release();
             assertThat(inner)

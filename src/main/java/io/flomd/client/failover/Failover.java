@@ -57,7 +57,7 @@ public final class Failover {
     private volatile Availability availability = new Availability(true, "");
     private volatile @Nullable FlomException outage;
     /** Null until the application shuts down. */
-    private volatile @Nullable BooleanSupplier holdsLocks;
+    private volatile @Nullable BooleanSupplier waitsDuringShutdown;
 
     /**
      * Whether the client's most recent round has found a server.
@@ -136,11 +136,9 @@ public final class Failover {
         return isFirst;
     }
 
-    /**
-     * Ends the waits for a server whenever the client holds no lock. Work that holds one may need another to finish.
-     */
-    public void onShutdown(BooleanSupplier clientHoldsLocks) {
-        holdsLocks = clientHoldsLocks;
+    /** From now on, a failed round ends the waits for a server unless the condition holds. */
+    public void onShutdown(BooleanSupplier keepsWaiting) {
+        waitsDuringShutdown = keepsWaiting;
     }
 
     public Search searchForCall() {
@@ -174,6 +172,12 @@ public final class Failover {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // each change has its own object
+    private boolean hasRecoveredSince(Availability earlier) {
+        Availability now = availability;
+        return now.isServed && now != earlier;
+    }
+
     private synchronized void onOutage(FlomException why) {
         outage = FailureKind.of(why).isOutage() ? why : null;
         if (availability.isServed) {
@@ -197,6 +201,8 @@ public final class Failover {
         /** The most telling failure of the current round. */
         private @Nullable FlomException failure;
 
+        private final Availability beforeSearch = availability;
+        private Availability beforeAttempt = beforeSearch;
         private int pauses;
         private int silentRounds;
 
@@ -204,7 +210,13 @@ public final class Failover {
             this.maxPauseNanos = maxPauseNanos;
         }
 
+        /** Whether an outage has ended since this search began, and no other one has followed. */
+        public boolean hasOutlastedOutage() {
+            return hasRecoveredSince(beforeSearch);
+        }
+
         public Attempt nextAttempt(long remainingNanos, boolean isRepeatable) {
+            beforeAttempt = availability;
             return new Attempt(Set.copyOf(skipped), silentServers(), remainingNanos, isRepeatable);
         }
 
@@ -248,12 +260,13 @@ public final class Failover {
             FlomException known =
                     !isSilent && failure != null && FailureKind.of(failure).isOutage() ? failure : why;
             failure = known;
-            return skipped.size() < addressCount ? null : endRound(known, addressCount > 1);
+            return skipped.size() < addressCount ? null : endRound(known, addressCount > 1, false);
         }
 
         /** Handles the failure to connect to any of the remaining addresses. */
         public Round onUnreachable(FlomException why) {
-            return endRound(failure == null ? why : failure, !skipped.isEmpty());
+            // A connection request that was lost during an outage can time out after its end.
+            return endRound(failure == null ? why : failure, !skipped.isEmpty(), hasRecoveredSince(beforeAttempt));
         }
 
         /** Returns a round that has failed although its server works, and is therefore no outage. */
@@ -261,13 +274,16 @@ public final class Failover {
             return new Round(why, false, nextPauseNanos());
         }
 
-        private Round endRound(FlomException why, boolean hasOtherServers) {
+        private Round endRound(FlomException why, boolean hasOtherServers, boolean isOutdated) {
             skipped.clear();
             failure = null;
             silentRounds += FailureKind.of(why) == FailureKind.SILENT ? 1 : 0;
+            if (isOutdated) {
+                return new Round(why, hasOtherServers, nextPauseNanos());
+            }
             onOutage(why);
-            BooleanSupplier isWorking = holdsLocks;
-            return new Round(why, hasOtherServers, nextPauseNanos(), isWorking != null && !isWorking.getAsBoolean());
+            BooleanSupplier waits = waitsDuringShutdown;
+            return new Round(why, hasOtherServers, nextPauseNanos(), waits != null && !waits.getAsBoolean());
         }
 
         private long nextPauseNanos() {

@@ -31,6 +31,9 @@ public final class OutageLimit {
     /** Failures that are further apart belong to different outages, because nobody has looked in between. */
     static final long MAX_GAP_NANOS = MAX_SHORT_WAIT_NANOS + 5_000_000_000L;
 
+    /** A shutdown outlasts an outage of this length, so that an election or a network pause fails no call. */
+    static final long SHUTDOWN_WAIT_NANOS = 10_000_000_000L;
+
     private final ClientSettings settings;
     private volatile @Nullable FlomException failure;
     private long sinceNanos;
@@ -70,6 +73,11 @@ public final class OutageLimit {
      */
     public synchronized boolean isOlderThan(long nanos, long nowNanos) {
         return isOutage(nowNanos) && nowNanos - sinceNanos >= Math.max(nanos, Times.nanos(settings.nodeTimeout()));
+    }
+
+    /** Whether an application that is shutting down should no longer expect a server to return. */
+    public boolean isTooOldForShutdown(long nowNanos) {
+        return isOlderThan(SHUTDOWN_WAIT_NANOS, nowNanos);
     }
 
     private void onFailure(long nowNanos) {

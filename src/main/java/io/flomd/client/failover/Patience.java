@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * After a failed round                                   the call continues for
  * ------------------------------------------------------ --------------------------------------
  * A server had queued the request.                       the reconnect time, from that failure
- * The application is shutting down.                      no time, unless it finishes begun work
+ * A shutdown has given up on the outage.                 no time, unless it finishes begun work
  * The request or the settings were refused.              no time
  * A server was silent, or one of several was not ready.  the search time or the answer time
  * Any other failure.                                     the search time

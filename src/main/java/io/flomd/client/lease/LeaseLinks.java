@@ -90,6 +90,13 @@ final class LeaseLinks {
         return search != null;
     }
 
+    /**
+     * Whether another connection of the client has found that the outage is over, so that this search will end soon.
+     */
+    boolean hasOutlastedOutage() {
+        return search != null && search.hasOutlastedOutage();
+    }
+
     /** Returns why the client has no working connection, or null if it has one or may be about to get one. */
     @Nullable
     FlomException whyUnreachable(long nowNanos) {

@@ -189,7 +189,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
     @Nullable
     String describeWait(long nowNanos) {
         FlomException why = links.whyUnreachable(nowNanos);
-        if (why == null) {
+        if (why == null || links.hasOutlastedOutage()) {
             return null;
         }
         return Stream.concat(openers.stream(), requests.undecided())

@@ -89,6 +89,21 @@ class FailoverDecisionsTest {
     }
 
     @Test
+    void attemptThatBeganBeforeTheServerReturnedNeitherBeginsAnOutageNorEndsACall() {
+        failover.onShutdown(() -> false);
+        search.nextAttempt(SECOND, true);
+        failover.searchForLease().onUnreachable(gone);
+        failover.searchForLease().onAnswer("a");
+
+        assertThat(patience(-1).onRound(search.onUnreachable(gone), SECOND)).isPositive();
+        assertThat(failover.outage()).isNull();
+
+        search.nextAttempt(SECOND, true);
+        assertThat(patience(-1).onRound(search.onUnreachable(gone), SECOND)).isNegative();
+        assertThat(failover.outage()).isSameAs(gone);
+    }
+
+    @Test
     void pausesDoubleUpToTheirMaximum() {
         assertThat(Failover.pauseNanos(1)).isPositive().isEqualTo(2 * Failover.pauseNanos(0));
         assertThat(Failover.pauseNanos(Integer.MAX_VALUE)).isEqualTo(Failover.MAX_PAUSE_NANOS);

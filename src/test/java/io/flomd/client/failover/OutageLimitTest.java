@@ -64,6 +64,13 @@ class OutageLimitTest {
         assertThat(enter(2, 10)).isEqualTo("WF");
     }
 
+    @ParameterizedTest
+    @CsvSource({"9, false", "10, true"})
+    void shutdownGivesUpOnlyOnALongOutage(int age, boolean givesUp) {
+        failFor(age);
+        assertThat(limit.isTooOldForShutdown(now)).isEqualTo(givesUp);
+    }
+
     @Test
     void anyAnswerEndsTheOutage() {
         failFor(60);
