@@ -66,6 +66,7 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
         LockedInterceptor made = interceptor;
         if (made != null) {
             methods.all().forEach(made::client);
+            SchedulerCheck.warnOfSharedThread(methods.all(), beans);
         }
     }
 }

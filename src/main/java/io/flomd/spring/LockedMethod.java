@@ -87,6 +87,7 @@ final class LockedMethod {
             OptionalLong.class, OptionalLong.empty(),
             OptionalDouble.class, OptionalDouble.empty());
 
+    final Method method;
     final String client;
     final Locked.OnBusy onBusy;
     final Locked.OnLost onLost;
@@ -98,7 +99,6 @@ final class LockedMethod {
     final @Nullable JpaRefresh jpaRefresh;
 
     private final ConfigurableBeanFactory beans;
-    private final Method method;
     private final List<LockedName> names = new ArrayList<>();
     private final Locked locked;
     private final Duration wait;

@@ -22,9 +22,23 @@ final class ScheduledCall {
 
     private final JobCall call;
 
+    /** Whether the method has ended, and the log does not say yet that its outcome waits for a server. */
+    private boolean owesNotice;
+
     ScheduledCall(FlomClient client, LockRequest request, OncePer once) {
-        // ServerLog reports outages.
-        this.call = new JobCall(client, request, once, outage -> {});
+        this.call = new JobCall(client, request, once, outage -> onOutage(request, outage));
+    }
+
+    /** Explains why a finished method does not return. {@link ServerLog} reports all other waits. */
+    private void onOutage(LockRequest request, FlomException why) {
+        if (owesNotice) {
+            owesNotice = false;
+            LOG.warn(
+                    "The job '{}' has ended, and waits for a server to store its outcome. A shutdown waits too,"
+                            + " because the run would otherwise count as lost: {}",
+                    request.resource(),
+                    why.getMessage());
+        }
     }
 
     boolean isDue() throws InterruptedException {
@@ -100,6 +114,7 @@ final class ScheduledCall {
 
     /** An exception from here would hide the method's own result, and could cause a retry of finished work. */
     private void end(int status) {
+        owesNotice = true;
         try {
             call.end(status);
         } catch (FlomException e) {

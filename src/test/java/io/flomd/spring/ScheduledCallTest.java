@@ -13,6 +13,7 @@ import io.flomd.server.TestServer;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
 import io.flomd.table.model.JobRun.Outcome;
+import io.flomd.testing.ServerPlace;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -115,6 +116,32 @@ class ScheduledCallTest {
             });
             shutdown.join();
         });
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void shutdownWaitsForTheOutcomeToBeStoredAndTheLogSaysSo(CapturedOutput log) {
+        String notice = "The job '/report' has ended, and waits for a server";
+        try (ServerPlace place = new ServerPlace(server.address().getPort())) {
+            runner.withPropertyValues("flom.client.server=127.0.0.1:" + place.port())
+                    .run(context -> {
+                        RunningJobs jobs = context.getBean(RunningJobs.class);
+                        Thread job =
+                                new Thread(() -> context.getBean(Reports.class).write(() -> {
+                                    place.end();
+                                    return 0;
+                                }));
+                        job.start();
+                        await().atMost(Instance.LIMIT).until(() -> log.getAll().contains(notice));
+                        Thread shutdown = new Thread(context::close);
+                        shutdown.start();
+                        await().atMost(Instance.LIMIT).until(() -> !jobs.isRunning());
+                        place.begin(server.address().getPort());
+                        shutdown.join();
+                        job.join();
+                    });
+        }
+        assertThat(log.getAll()).containsOnlyOnce(notice);
         assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.SUCCEEDED);
     }
 
