@@ -59,7 +59,7 @@ def main() -> None:
     time.sleep(OUTAGE)
     assert [job.poll() for job in (silent, plain, kept)] == [None] * 3, "flom stays until its release is stored"
     plain.terminate()
-    check_exit(plain, 5, "")
+    check_exit(plain, 5, "flom: warning: no server has confirmed the release of '/plain'; .*")
     kept.terminate()
     check_exit(kept, 0, ".*no server confirmed the keep time.*")
     start()
