@@ -111,7 +111,7 @@ public final class JobCall {
         this.caller = caller;
         this.details = once.details(caller.program(), nowMillis);
         this.waitMillis = Math.min(
-                once.waitMillis(nowMillis),
+                caller.isLibrary() ? once.libraryWaitMillis(nowMillis) : once.waitMillis(nowMillis),
                 request.mayWait() && !request.waitsForever() ? request.waitLimitMillis() : Long.MAX_VALUE);
         addWarning(once.advice(nowMillis));
     }

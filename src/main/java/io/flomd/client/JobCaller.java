@@ -14,4 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobCaller(String program, @Nullable UtcOffsets zone, Consumer<String> onRetryWait) {
     static final JobCaller LIBRARY = new JobCaller("", null, message -> {});
+
+    boolean isLibrary() {
+        return program.isEmpty();
+    }
 }

@@ -55,7 +55,7 @@ public final class JobLocks {
     }
 
     /**
-     * Makes every call that waits for a server fail after its next failed round, unless the client holds a lock.
+     * Makes every call that waits for a server fail once the outage is 10 seconds old, unless the client holds a lock.
      * Requests that a server has queued, releases and the reports of scheduled jobs continue.
      */
     public static void beginShutdown(FlomClient client) {

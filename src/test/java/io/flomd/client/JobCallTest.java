@@ -227,6 +227,29 @@ class JobCallTest {
     }
 
     @Test
+    void waitForAServerEndsBeforeTheSchedulersNextTrigger() {
+        // The delay notice states the limit, which a busy machine can only make shorter.
+        CompletableFuture<String> notice = new CompletableFuture<>();
+        ClientObserver observer = new ClientObserver() {
+            @Override
+            public void onWaitingForServer(String message) {
+                notice.complete(message);
+            }
+        };
+        ClientSettings settings = ClientSettings.builder(ServerAddress.tcp("127.0.0.1", FreePorts.one()))
+                .lease(LIMIT)
+                .build();
+        try (FlomClient client = new FlomClient(settings, observer, () -> MIDNIGHT - 60_000)) {
+            Future<Boolean> call = threads.submit(() -> run(client, DAILY));
+            assertThat(notice).succeedsWithin(LIMIT);
+            assertThat(call).isNotDone();
+            // The notice appears after two seconds, and the margin takes two more.
+            String seconds = notice.join().replaceAll(".* up to (\\d+) s", "$1");
+            assertThat(Integer.parseInt(seconds)).isLessThanOrEqualTo(56);
+        }
+    }
+
+    @Test
     void hungRunFailsItsWaiterAtTheEndOfThePeriodAndLaterCallersAtOnce() throws Exception {
         client(-60_000).runOnce(JOB, DAILY, lock -> {
             assertThatThrownBy(() -> run(client(-5_001), DAILY))
