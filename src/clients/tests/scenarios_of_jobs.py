@@ -195,8 +195,91 @@ def a_report_that_fails_does_not_hide_what_the_work_did(stage: Stage) -> None:
     stage.proxy.once("job/end", DRAINING)
     caller.send("cancel")
     caller.expect("cancelled")
-    assert outcomes(stage) == ["lost", "lost"]
-    assert ["was not stored" in warning for warning in caller.warnings()] == [True, True]
+    eventually("the release", stage.is_free)
+    assert outcomes(stage) == ["lost", "failed"]
+    refused, delayed = caller.warnings()
+    assert "was not stored" in refused and "is not stored yet" in delayed
+
+
+def stop_waiting_for_report(stage: Stage, caller: Caller) -> None:
+    stage.proxy.always = drop_request
+    caller.send("return")
+    eventually("the report", lambda: stage.proxy.count("job/end"))
+    if stage.client != "python":
+        caller.send("cancel")
+    caller.expect("cancelled" if stage.client == "asyncio" else "returned")
+
+
+@scenario("asyncio", "node")
+def the_release_of_a_job_waits_for_the_report_that_its_call_has_left_behind(stage: Stage) -> None:
+    caller = Caller(stage, ttl=120)
+    caller.start()
+    stop_waiting_for_report(stage, caller)
+    stage.proxy.once("job/end", DRAINING, NO_ROUTE, drop_request)
+    stage.proxy.always = None
+    eventually("the release", stage.is_free)
+    assert outcomes(stage) == ["succeeded"]
+    operations = [seen.operation for seen in stage.proxy.seen]
+    assert "job/end" not in operations[operations.index("release") :]
+
+
+@scenario("asyncio", "node")
+def a_job_is_released_if_its_report_is_refused_in_the_background(stage: Stage) -> None:
+    caller = Caller(stage, ttl=600)
+    caller.start()
+    stop_waiting_for_report(stage, caller)
+    stage.proxy.once("job/end", DRAINING, respond(409, '{"type": "job-refused"}'))
+    stage.proxy.always = None
+    eventually("the release", stage.is_free)
+    assert "was not stored" in "".join(caller.warnings())
+
+
+@scenario(*ALL)
+def the_report_of_a_job_outlasts_both_its_call_and_its_lease(stage: Stage) -> None:
+    caller = Caller(stage, ttl=SHORT_TTL, timeout=SHORT_TTL)
+    caller.start()
+    stop_waiting_for_report(stage, caller)
+    eventually("the end of the lease", lambda: outcomes(stage) == ["lost"])
+    stage.proxy.once("job/end", *[DRAINING] * 1000)
+    stage.proxy.always = None
+    # This call may be the first to learn that the lease is over.
+    caller.start(name=f"{stage.name}-other")
+    stage.proxy.pending.clear()
+    eventually("the correction", lambda: outcomes(stage) == ["succeeded"])
+
+
+@scenario()
+def an_exiting_process_warns_of_the_outcome_of_a_job_instead_of_waiting(stage: Stage) -> None:
+    caller = Caller(stage)
+    if stage.client == "node":
+        caller.start()
+        caller.send("abort")
+    else:
+        caller.start(daemon=False)
+    stage.proxy.always = drop_request
+    caller.send("return")
+    assert caller.program.process.stdin
+    caller.program.process.stdin.close()
+    assert caller.program.status() == 0
+    assert "no server has confirmed the outcome of the job" in stage.output()
+
+
+@scenario("node")
+def an_abort_neither_rejects_the_call_of_a_job_nor_fails_finished_work(stage: Stage) -> None:
+    caller, cut_off = Caller(stage), Caller(stage, url=stage.dead_url())
+    caller.start(warns=True)
+    caller.send("abort")
+    caller.finish()
+    caller.start(run="b", warns=True)
+    caller.send("cancel")
+    caller.expect("returned", result=None)
+    assert outcomes(stage) == ["succeeded", "failed"]
+    (warning,) = caller.warnings()
+    assert "aborted during its work" in warning
+    cut_off.call(warns=True)
+    cut_off.send("abort")
+    cut_off.expect("returned", result=None)
+    assert cut_off.warnings(ignored="is waiting") == []
 
 
 @scenario("asyncio", "node")
@@ -209,6 +292,15 @@ def a_job_that_is_cancelled_before_its_work_uses_up_no_attempt(stage: Stage) -> 
     caller.expect("cancelled")
     stage.proxy.pending.clear()
     assert outcomes(stage) == ["not-started"]
+    stage.proxy.once("job/begin", *[drop_response] * 1000)
+    stage.proxy.once("job/cancel", DRAINING)
+    caller.call(run="b")
+    eventually("the second beginning", lambda: "running" in outcomes(stage))
+    caller.send("cancel")
+    caller.expect("cancelled")
+    eventually("the release", stage.is_free)
+    stage.proxy.pending.clear()
+    assert set(outcomes(stage)) == {"not-started"}
 
 
 @scenario()

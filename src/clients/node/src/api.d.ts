@@ -62,7 +62,10 @@ export interface JobOptions extends Pick<LockOptions, 'holdMs' | 'reason'> {
   waitMs?: number;
   /** Receives the errors that are not the work's own. If it throws, the call rejects. By default, they are warnings. */
   onError?: (error: FlomdError) => unknown;
-  /** Ends the waits for a server. If it aborts while the work runs, the attempt fails even if the work returns. */
+  /**
+   * Ends the waits, but never the work: a callback that returns has succeeded. If the abort keeps the work from
+   * starting, or the work throws it, the call does not reject, and `onError` receives the reason `aborted`.
+   */
   signal?: AbortSignal;
 }
 

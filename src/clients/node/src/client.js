@@ -6,9 +6,9 @@ const { basename } = require('./builtins.js').path;
 const { types } = require('./builtins.js').util;
 const { newOwner, runBlock } = require('./blocks.js');
 const { cancellable } = require('./cancellation.js');
-const { FlomdError, quote } = require('./errors.js');
+const { quote } = require('./errors.js');
 const { HeldLock } = require('./held.js');
-const { JobCall, warnOfError } = require('./job-call.js');
+const { JobCall } = require('./job-call.js');
 const { jobParameters } = require('./job-parameters.js');
 const { Request } = require('./request.js');
 const { Service } = require('./service.js');
@@ -132,9 +132,7 @@ class Client {
       await lock.release().catch(() => {});
       return result;
     } catch (error) {
-      if (!(error instanceof FlomdError) || error === call.errorOfWork) throw error;
-      // Many schedulers leave a rejection unhandled, which would end the application, or hide it.
-      await (onError ? onError(error) : warnOfError(name, error));
+      await call.handle(error, onError);
       return undefined;
     }
   }
@@ -188,7 +186,7 @@ class Client {
       owner,
     });
     const grant = await cancellable(signal, (cancelled) => request.run(cancelled));
-    return { lock: new HeldLock(request, grant), lease: grant.lease, owner: request.owner };
+    return { lock: new HeldLock(request, grant), lease: grant.lease, number: request.number, owner: request.owner };
   }
 }
 

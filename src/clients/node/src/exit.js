@@ -29,18 +29,33 @@ function undelivered() {
   return watched.filter(({ lease, number }) => lease.orphans.has(number) && !lease.isOver).map(({ label }) => label);
 }
 
+function unreported() {
+  const leases = new Set(watched.map(({ lease }) => lease));
+  return [...leases].flatMap(({ reports }) => [...reports.values()]).map(({ label }) => label);
+}
+
+function isDone() {
+  return unreported().length + undelivered().length === 0;
+}
+
 function linger() {
-  if (undelivered().length === 0) return;
+  if (isDone()) return;
   const end = new Deadline(EXIT_MS);
   const timer = setInterval(() => {
-    if (undelivered().length === 0 || end.passed) clearInterval(timer);
+    if (isDone() || end.passed) clearInterval(timer);
   }, CHECK_MS);
 }
 
 function report() {
+  for (const label of unreported())
+    warn(`no server has confirmed the outcome of the job ${label}, so its run may count as lost`);
   const labels = undelivered().join(', ');
-  if (!labels) return;
-  const message = `no server has confirmed the release of ${labels}; other clients may have to wait until the session expires`;
+  if (labels)
+    warn(`no server has confirmed the release of ${labels}; other clients may have to wait until the session expires`);
+}
+
+/** @param {string} message */
+function warn(message) {
   // emitWarning() needs another turn of the event loop, which no longer runs.
   process.emit('warning', Object.assign(new Error(message), { name: 'FlomdWarning' }));
 }

@@ -67,7 +67,7 @@ class HeldLock {
     const request = this.#request;
     const loss = this.#lease.check(request);
     if (loss) this.#lease.stopping--;
-    if (this.#lease.awaitsRestart) {
+    if (this.#lease.awaitsRestart || this.#lease.reports.has(request.number)) {
       awaitAtExit(this.#lease, request.number, request.label);
       this.#lease.abandon(request.number);
       if (loss) throw loss;

@@ -2,7 +2,15 @@
 
 const { randomUUID } = require('./builtins.js').crypto;
 const { setTimeout: sleep } = require('./builtins.js').timersPromises;
-const { JobFailedError, LockBusyError, LockLostError, RefusedError, UnavailableError, quote } = require('./errors.js');
+const {
+  FlomdError,
+  JobFailedError,
+  LockBusyError,
+  LockLostError,
+  RefusedError,
+  UnavailableError,
+  quote,
+} = require('./errors.js');
 const { QUIET_MS } = require('./request.js');
 const { Deadline, backoffMs, clocks, duration } = require('./time.js');
 
@@ -10,9 +18,10 @@ const { Deadline, backoffMs, clocks, duration } = require('./time.js');
  * @import { HeldLock } from './held.js'
  * @import { Lease } from './lease.js'
  * @import { Service } from './service.js'
+ * @import { SendOptions } from './transport.js'
  */
 
-/** @typedef {{ lock: HeldLock, lease: Lease, owner: string }} Acquired */
+/** @typedef {{ lock: HeldLock, lease: Lease, number: number, owner: string }} Acquired */
 
 // The exit status that is recorded for work that has thrown.
 const THROWN = 1;
@@ -31,10 +40,11 @@ class JobCall {
   #began = clocks.monotonic();
   /** @type {Lease | undefined} the lease that has got the job's lock; a question before that needs none */
   #lease;
+  #lockNumber = 0;
   /** @type {{ state?: string, run?: string, detail?: string, holder?: unknown, warning?: string }} */
   #answer = {};
   /** @type {unknown} what the work has thrown while it had its lock */
-  errorOfWork;
+  #errorOfWork;
 
   /**
    * @param {Service} service
@@ -68,6 +78,7 @@ class JobCall {
       try {
         const acquired = await acquire();
         this.#lease = acquired.lease;
+        this.#lockNumber = acquired.number;
         return acquired;
       } catch (error) {
         if (error instanceof LockBusyError) [busy, busyMs] = [error.message, busyMs + pauseMs];
@@ -90,17 +101,34 @@ class JobCall {
     let result;
     try {
       result = await work();
-      this.#signal?.throwIfAborted();
       lock.signal.throwIfAborted();
     } catch (error) {
       if (!lock.signal.aborted) {
-        this.errorOfWork = error;
-        await this.#end(THROWN);
+        this.#errorOfWork = error;
+        await this.#report('end', THROWN);
       }
       throw error;
     }
-    await this.#end(0);
+    await this.#report('end', 0);
     return result;
+  }
+
+  /**
+   * Passes on an error that has ended the call. Many schedulers leave a rejection unhandled, which would end the
+   * application, so neither an error of flomd nor an abort is thrown.
+   *
+   * @param {unknown} error
+   * @param {((error: FlomdError) => unknown) | undefined} onError
+   */
+  async handle(error, onError) {
+    const isOfWork = error === this.#errorOfWork;
+    const warnOf = (/** @type {Error} */ ending) =>
+      warn(`a call of ${quote(this.#parameters.resource)} has ended with ${ending}`);
+    if (error instanceof FlomdError && !isOfWork) return (onError ?? warnOf)(error);
+    if (!(this.#signal?.aborted && [error, Object(error).cause].includes(this.#signal.reason))) throw error;
+    const message = `${this.#subject} was aborted ${isOfWork ? 'during' : 'before'} its work`;
+    const abort = Object.assign(new FlomdError(message, { reason: 'aborted' }), { cause: error });
+    return onError || isOfWork ? (onError ?? warnOf)(abort) : undefined;
   }
 
   /** @param {HeldLock} lock */
@@ -115,22 +143,51 @@ class JobCall {
       return state === 'started';
     } catch (error) {
       // The server may have stored the beginning. If it has not, it refuses this.
-      await this.#sendOnce('cancel').catch(() => {});
+      await this.#report('cancel');
       throw error;
     }
   }
 
   /**
-   * Only warns of a failed report, which would hide the work's result, and could cause a retry of finished work.
+   * Sends a report. If no server takes it in time, the lease delivers it before it releases the lock. A failure is only
+   * a warning, because it would hide the work's result, and could cause a retry of finished work.
    *
-   * @param {number} status
+   * @param {'end' | 'cancel'} step
+   * @param {number} [status]
    */
-  async #end(status) {
-    await this.#send('end', status).catch((error) =>
-      warn(
-        `${this.#subject}: the outcome of the run for ${this.#answer.run} was not stored, so it may count as lost: ${error}`,
-      ),
-    );
+  async #report(step, status) {
+    const end = this.#retryEnd();
+    const outcome = `${this.#subject}: the outcome of the run for ${this.#answer.run}`;
+    const dropIfFinal = (/** @type {Error} */ error) => {
+      if (error instanceof UnavailableError || !(error instanceof FlomdError)) throw error;
+      if (this.#isFromOldNode(error) && !end.passed) throw new UnavailableError(error.message);
+      if (step === 'end') warn(`${outcome} was not stored, so it may count as lost: ${error}`);
+    };
+    try {
+      await (step === 'end' ? this.#send(step, status) : this.#sendOnce(step)).catch(dropIfFinal);
+    } catch (error) {
+      if (step === 'end') warn(`${outcome} is not stored yet: ${error}; retrying in the background`);
+      this.#lease?.reports.set(this.#lockNumber, {
+        label: quote(this.#parameters.resource),
+        send: (options) => this.#sendOnce(step, status, options).catch(dropIfFinal),
+      });
+    }
+  }
+
+  #retryEnd() {
+    const { timeoutMs, searchMs } = this.#service;
+    return this.#lease
+      ? new Deadline(Math.max(timeoutMs, searchMs)).orLater(this.#lease.validity.end)
+      : this.#searchEnd;
+  }
+
+  /**
+   * During an upgrade, a load balancer may pass a later message to a node of an earlier release.
+   *
+   * @param {FlomdError} error
+   */
+  #isFromOldNode(error) {
+    return error.type === 'no-such-route' && 'run' in this.#answer;
   }
 
   /**
@@ -161,17 +218,14 @@ class JobCall {
    * @param {number} [status]
    */
   async #send(step, status) {
-    const { timeoutMs, searchMs, transport } = this.#service;
-    const end = this.#lease
-      ? new Deadline(Math.max(timeoutMs, searchMs)).orLater(this.#lease.validity.end)
-      : this.#searchEnd;
+    const { transport } = this.#service;
+    const end = this.#retryEnd();
     const quietEnd = new Deadline(QUIET_MS);
     for (let failures = 0; ; failures++) {
       try {
         return await this.#sendOnce(step, status);
       } catch (error) {
-        // During an upgrade, a load balancer may pass a later message to a node of an earlier release.
-        const isOldNode = error instanceof RefusedError && error.type === 'no-such-route' && 'run' in this.#answer;
+        const isOldNode = error instanceof FlomdError && this.#isFromOldNode(error);
         if (!(error instanceof UnavailableError || isOldNode) || end.passed || this.#signal?.aborted) throw error;
         if (quietEnd.passed && !this.#service.lease?.validity.isPromised && transport.outage.claimWarning())
           warn(
@@ -187,11 +241,12 @@ class JobCall {
    *
    * @param {string} step
    * @param {number} [status]
+   * @param {SendOptions} [options]
    */
-  async #sendOnce(step, status) {
+  async #sendOnce(step, status, options) {
     const parameters = { ...this.#parameters, elapsed: duration(clocks.monotonic() - this.#began), status };
     const secret = this.#lease?.secret ?? randomUUID();
-    this.#answer = await this.#service.transport.send('POST', `/job/${step}`, secret, parameters);
+    this.#answer = await this.#service.transport.send('POST', `/job/${step}`, secret, parameters, options);
   }
 
   #describe() {
@@ -205,13 +260,4 @@ function warn(message) {
   process.emitWarning(message, 'FlomdWarning');
 }
 
-/**
- * @param {string} name
- * @param {Error} error
- */
-function warnOfError(name, error) {
-  warn(`a call of ${quote(name)} has ended with ${error}`);
-}
-
 exports.JobCall = JobCall;
-exports.warnOfError = warnOfError;

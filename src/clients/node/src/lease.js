@@ -58,6 +58,13 @@ class Lease {
   stopping = 0;
   /** @type {Set<number>} finished requests whose release no server has confirmed */
   orphans = new Set();
+  /**
+   * Unconfirmed outcomes of scheduled jobs, by the number of the lock whose release must wait for them. `send` rejects
+   * if it must be repeated.
+   *
+   * @type {Map<number, { label: string, send: (options: SendOptions) => Promise<void> }>}
+   */
+  reports = new Map();
   /** @type {Keeper | undefined} absent while the lease is idle */
   keeper;
   /** @type {Courier | undefined} */
@@ -123,12 +130,13 @@ class Lease {
   }
 
   get #mayEnd() {
-    return this.isGivenUp && !this.isOver && this.held.size + this.stopping + this.releasing === 0;
+    return this.isGivenUp && !this.isOver && this.held.size + this.stopping + this.releasing + this.reports.size === 0;
   }
 
   /** Whether there is something to deliver that no keeper will send. */
   get needsReleaser() {
-    return this.#mayEnd || (this.orphans.size > 0 && !this.isOver && (this.isGivenUp || !this.keeper));
+    const undelivered = this.isOver ? this.reports : this.orphans;
+    return this.#mayEnd || (undelivered.size > 0 && (this.isGivenUp || !this.keeper));
   }
 
   ensureDelivery() {
@@ -136,16 +144,27 @@ class Lease {
   }
 
   /**
-   * Sends the releases that no server has confirmed.
+   * Sends the outcomes and releases that no server has confirmed. An outcome counts even after the lease's end.
    *
    * @param {SendOptions} options
    */
   async deliver(options) {
+    await this.#deliverReleases(options);
+    for (const [number, report] of this.reports) {
+      await report.send(options);
+      this.reports.delete(number);
+      await this.#deliverReleases(options);
+    }
+  }
+
+  /** @param {SendOptions} options */
+  async #deliverReleases(options) {
     if (this.#mayEnd) {
       await this.send('DELETE', '', undefined, options);
       this.end(undefined);
     }
     for (const number of [...this.orphans]) {
+      if (this.reports.has(number)) continue;
       if (this.orphans.has(number) && !this.isOver) await this.send('DELETE', `/locks/${number}`, undefined, options);
       this.orphans.delete(number);
     }

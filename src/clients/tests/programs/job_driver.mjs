@@ -1,5 +1,6 @@
 // Calls scheduled jobs as a scenario commands, in the spelling of Python. Usage: job_driver.mjs node OPTIONS
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, LockBusyError } from '../../node/src/index.js';
 import { FakeClient } from '../../node/src/testing.js';
 
@@ -13,8 +14,9 @@ let finish = () => {};
 
 async function work() {
   emit('working');
-  if ((await new Promise((resolve) => (finish = resolve))) === 'raise')
-    throw new LockBusyError('the work needs another lock');
+  const ending = await new Promise((resolve) => (finish = resolve));
+  if (ending === 'raise') throw new LockBusyError('the work needs another lock');
+  if (ending === 'cancel') await sleep(0, undefined, { signal: controller.signal });
   return 'done';
 }
 
@@ -34,7 +36,7 @@ for await (const line of createInterface(process.stdin)) {
     client.oncePer(name, period, options, work).then(
       (result) => emit('returned', { result }),
       (error) =>
-        emit(error === signal.reason ? 'cancelled' : 'error', {
+        emit(error.reason === 'aborted' ? 'cancelled' : 'error', {
           type: error.name,
           reason: error.reason,
           message: error.message,
@@ -45,6 +47,8 @@ for await (const line of createInterface(process.stdin)) {
     emit('fake', { result: Reflect.get(client, method).apply(client, given.arguments) });
   } else if (command === 'exit') {
     process.exit(0);
+  } else if (command === 'abort') {
+    controller.abort();
   } else {
     if (command === 'cancel') controller.abort();
     finish(command);

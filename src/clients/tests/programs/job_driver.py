@@ -73,7 +73,7 @@ for line in sys.stdin:
     arguments = json.loads(line)
     command = arguments.pop("command")
     if command == "call":
-        threading.Thread(target=call, kwargs=arguments, daemon=True).start()
+        threading.Thread(target=call, daemon=arguments.pop("daemon", True), kwargs=arguments).start()
     elif command == "fake":
         emit("fake", result=getattr(fake, arguments["method"])(*arguments["arguments"]))
     elif command == "cancel" and working:

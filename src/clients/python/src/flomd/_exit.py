@@ -1,4 +1,4 @@
-"""Gives undelivered releases a few more seconds when the interpreter exits, and then reports them."""
+"""Gives undelivered outcomes and releases a few more seconds when the interpreter exits, and then reports them."""
 
 from __future__ import annotations
 
@@ -30,11 +30,18 @@ def _undelivered() -> list[str]:
     ]
 
 
+def _unreported() -> list[str]:
+    leases = {lease for lease, _, _ in _watched.copy() if not lease.transport.is_inherited()}
+    return [report.label for lease in leases for report in lease.orphaned_reports().values()]
+
+
 @atexit.register
 def _await_releases() -> None:
     end = Deadline(EXIT_TIME)
-    while _undelivered() and not end.passed():
+    while (_unreported() or _undelivered()) and not end.passed():
         time.sleep(CHECK_INTERVAL)
+    for label in _unreported():
+        log.warning("no server has confirmed the outcome of the job %s, so its run may count as lost", label)
     if labels := _undelivered():
         log.warning(
             "no server has confirmed the release of %s; other clients may have to wait until the session expires",

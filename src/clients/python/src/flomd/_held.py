@@ -131,7 +131,7 @@ class HeldLock:
         if os.getpid() != self._pid or not self._released.acquire(blocking=False):
             return False
         self._lease.check(self._request)
-        if self._lease.awaits_restart():
+        if self._lease.awaits_restart() or self._request.number in self._lease.reports:
             await_at_exit(self._lease, self._request.number, self._request.label)
             self._request.abandon()
             if self._request.loss:

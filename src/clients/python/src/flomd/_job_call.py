@@ -68,7 +68,7 @@ class JobCall:
             return self._has_begun(held)
         except BaseException:
             # The server may have stored the beginning. If it has not, it refuses this.
-            with contextlib.suppress(FlomdError):
+            with self._messages.ensuring(held._request.number, "cancel"):
                 self._messages.send("cancel", is_patient=False)
             raise
 
@@ -79,7 +79,7 @@ class JobCall:
                 await self._messages.send_async("begin")
             return self._has_begun(held)
         except (Exception, asyncio.CancelledError):
-            with contextlib.suppress(FlomdError):
+            with self._messages.ensuring(held._request.number, "cancel"):
                 await self._messages.send_async("cancel", is_patient=False)
             raise
 
@@ -114,21 +114,12 @@ class JobCall:
 
     @contextlib.contextmanager
     def _reporting(self, held: HeldLock, status: int) -> Iterator[bool]:
-        """Only log a failed report, which would hide the work's result, and could cause a retry of finished work."""
+        """Surround the report, and yield whether there is one to send."""
         with _despite_loss(held):
             is_held = held.is_held()
             self._is_settled = is_held and status == 0
-            try:
+            with self._messages.ensuring(held._request.number, "end", status) if is_held else contextlib.nullcontext():
                 yield is_held
-            except Exception as error:
-                if not self._messages.service.transport.has_caused(error):
-                    raise
-                log.error(
-                    "the job %s: the outcome of the run for %s was not stored, so it may count as lost: %s",
-                    self._messages.label,
-                    self._messages.answer["run"],
-                    error,
-                )
 
     def _is_due(self) -> bool:
         may_wait = self._busy_time < self._wait

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import math
 import secrets
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from ._errors import FlomdError, UnavailableError
 from ._http import Json
-from ._lease import Lease
+from ._lease import Lease, Report
 from ._request import QUIET_TIME
 from ._service import Service
 from ._support import Deadline, duration, log, monotonic, pauses
@@ -34,9 +35,8 @@ class JobMessages:
         self._began = monotonic()
 
     def search_left(self) -> float:
-        """Return how much longer the call may wait for a server before it has the lock."""
-        # An exiting interpreter waits for the threads of a scheduler, and has no public way to say that it is exiting.
-        search_time = 0 if getattr(threading, "_SHUTTING_DOWN", False) else self.service.search_time
+        """Return how much longer the call may wait for a server before it has the lock, or during an exit."""
+        search_time = 0 if _is_exiting() else self.service.search_time
         return self._began + max(self.service.timeout, search_time) - monotonic()
 
     def send(self, step: str, status: int | None = None, is_patient: bool = True) -> None:
@@ -52,23 +52,72 @@ class JobMessages:
                 return
             await asyncio.sleep(pause)
 
+    @contextlib.contextmanager
+    def ensuring(self, number: int, step: str, status: int | None = None) -> Iterator[None]:
+        """Surround the sending of a report. If that is cut short, the lease delivers it before it releases this lock.
+
+        A failure is only logged, because it would hide the work's result, and could cause a retry of finished work.
+        """
+        assert self.lease
+        reports, end = self.lease.reports, self._retry_end(self.lease)
+
+        def is_final(error: Exception) -> bool:
+            if isinstance(error, UnavailableError) or not isinstance(error, FlomdError):
+                return False
+            if self._is_from_old_node(error) and not end.passed():
+                return False
+            if step == "end":
+                log.error("%s was not stored, so it may count as lost: %s", self._describe_outcome(), error)
+            return True
+
+        def send_later(since: float | None) -> None:
+            try:
+                self._send_once(step, status, since)
+            except FlomdError as error:
+                if not is_final(error):
+                    raise UnavailableError(str(error)) from None
+
+        reports[number] = Report(self.label, send_later)
+        try:
+            yield
+        except Exception as error:
+            if not self.service.transport.has_caused(error):
+                raise
+            if not is_final(error):
+                if step == "end":
+                    log.warning("%s is not stored yet: %s; retrying in the background", self._describe_outcome(), error)
+                return
+        reports.pop(number, None)
+
+    def _describe_outcome(self) -> str:
+        return f"the job {self.label}: the outcome of the run for {self.answer['run']}"
+
+    def _retry_end(self, lease: Lease) -> Deadline:
+        return Deadline(max(self.service.timeout, self.service.search_time, lease.validity.end.remaining()))
+
+    def _is_from_old_node(self, error: FlomdError) -> bool:
+        """During an upgrade, a load balancer may pass a later message to a node of an earlier release."""
+        return bool(self.answer) and error.type == "no-such-route"
+
+    def _send_once(self, step: str, status: int | None, since: float | None) -> None:
+        secret = self.lease.secret if self.lease else secrets.token_urlsafe(24)
+        parameters = {**self._parameters, "elapsed": duration(monotonic() - self._began), "status": status}
+        self.answer = self.service.transport.send("POST", f"/job/{step}", secret, parameters, since)
+
     def _attempts(self, step: str, status: int | None, is_patient: bool) -> Callable[[float], bool]:
         """Return a function that tries each server once, and returns whether one has answered."""
         service, lease, quiet_end = self.service, self.lease, Deadline(QUIET_TIME)
-        secret = lease.secret if lease else secrets.token_urlsafe(24)
-        end = lease and Deadline(max(service.timeout, service.search_time, lease.validity.end.remaining()))
+        end = lease and self._retry_end(lease)
 
         def attempt(since: float) -> bool:
-            parameters = {**self._parameters, "elapsed": duration(monotonic() - self._began), "status": status}
             # An only attempt is made even if the message before it in the lane has just failed.
             since = since if is_patient else monotonic()
             try:
-                self.answer = service.transport.send("POST", f"/job/{step}", secret, parameters, since)
+                self._send_once(step, status, since)
                 return True
             except FlomdError as error:
-                # During an upgrade, a load balancer may pass a later message to a node of an earlier release.
-                may_pass = isinstance(error, UnavailableError) or (self.answer and error.type == "no-such-route")
-                left = end.remaining() if end else self.search_left()
+                may_pass = isinstance(error, UnavailableError) or self._is_from_old_node(error)
+                left = end.remaining() if end and not _is_exiting() else self.search_left()
                 if not (is_patient and may_pass and left > 0):
                     raise
                 is_promised = service.lease and service.lease.validity.is_promised()
@@ -79,3 +128,8 @@ class JobMessages:
                 return False
 
         return attempt
+
+
+def _is_exiting() -> bool:
+    """An exiting interpreter waits for the threads of a scheduler, and has no public way to say that it is exiting."""
+    return getattr(threading, "_SHUTTING_DOWN", False)

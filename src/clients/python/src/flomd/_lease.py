@@ -7,7 +7,7 @@ import math
 import secrets
 import threading
 from collections.abc import Callable
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from ._errors import LockLostError
 from ._http import Json, Transport
@@ -62,6 +62,13 @@ class Renewer(Protocol):
         """Let a starved renewal finish. Return whether that took time."""
 
 
+class Report(NamedTuple):
+    """The outcome of a scheduled job. ``send`` raises an exception if it must be repeated."""
+
+    label: str
+    send: Callable[[float | None], None]
+
+
 class Lease:
     """A lease on the server. Thread-safe.
 
@@ -72,6 +79,7 @@ class Lease:
         stopping: Lost locks that their holders have not released yet.
         releasing: Numbers of the locks whose release is under way.
         orphans: Numbers of finished requests whose release no server has confirmed.
+        reports: Unconfirmed outcomes, by the number of the lock whose release must wait for them.
         abandoned: Counts the requests that have become orphans.
         unreported: Lost locks whose callbacks have not been called yet.
         keeper: The object that renews the lease; None while the lease is idle.
@@ -90,6 +98,7 @@ class Lease:
         self.stopping: dict[int, Claim] = {}
         self.releasing: set[int] = set()
         self.orphans: set[int] = set()
+        self.reports: dict[int, Report] = {}
         self.unreported: list[Claim] = []
         self.keeper: Renewer | None = None
         self.changed = Signal()
@@ -123,24 +132,36 @@ class Lease:
         return answer
 
     def deliver(self, since: float | None = None) -> None:
-        """Send the releases that no server has confirmed."""
+        """Send the outcomes and releases that no server has confirmed. An outcome counts even after the lease's end."""
+        self._deliver_releases(since)
+        for number, report in self.orphaned_reports().items():
+            report.send(since)
+            self.reports.pop(number, None)
+            self._deliver_releases(since)
+
+    def orphaned_reports(self) -> dict[int, Report]:
+        """Return the outcomes that their callers have left to a background thread."""
+        return {number: report for number, report in self.reports.copy().items() if number in self.orphans}
+
+    def _deliver_releases(self, since: float | None) -> None:
         if self._may_end():
             self.send("DELETE", "", None, since)
             self.end(None)
         for number in list(self.orphans):
-            if number in self.orphans and not self.is_over:
+            if number in self.orphans and number not in self.reports and not self.is_over:
                 self.send("DELETE", f"/locks/{number}", None, since)
                 self.orphans.discard(number)
 
     def _may_end(self) -> bool:
         # A lock enters each of these states before it leaves the previous one, so this order needs no mutex.
         return self.is_given_up and not (
-            self.held or self.stopping or self.releasing or self._has_forgotten_holders or self.is_over
+            self.held or self.stopping or self.releasing or self.reports or self._has_forgotten_holders or self.is_over
         )
 
     def needs_releaser(self) -> bool:
         """Return whether there is something to deliver that no keeper will send."""
-        return self._may_end() or (bool(self.orphans) and not self.is_over and (self.is_given_up or not self.keeper))
+        undelivered = self.orphaned_reports() if self.is_over else self.orphans
+        return self._may_end() or (bool(undelivered) and (self.is_given_up or not self.keeper))
 
     def ensure_delivery(self) -> None:
         if self.needs_releaser():
