@@ -173,6 +173,20 @@ def a_job_waits_for_a_server_longer_than_a_lock_without_a_wait(stage: Stage) -> 
     assert "is waiting" in callers[0].warnings(ignored="in memory")[0]
 
 
+@scenario()
+def an_attempt_that_times_out_after_its_outage_causes_no_warning(stage: Stage) -> None:
+    caller, delay = Caller(stage), Delay()
+    caller.start()
+    caller.finish()
+    stage.proxy.once("job/check", delay.request)
+    caller.call()
+    assert delay.reached.wait(TIMEOUT)
+    caller.skip()
+    caller.expect("returned", result=None)
+    delay.end()
+    assert "is waiting" not in "".join(caller.warnings(ignored="in memory"))
+
+
 @scenario(*ALL)
 def a_success_is_reported_after_an_outage_that_outlasts_the_lease(stage: Stage) -> None:
     caller = Caller(stage, ttl=SHORT_TTL)

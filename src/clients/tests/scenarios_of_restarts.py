@@ -94,6 +94,16 @@ def a_holder_stops_before_the_promise_ends_if_the_server_returns_too_late(stage:
 
 
 @scenario()
+def an_outage_that_outlasts_its_promise_causes_a_warning(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.stop(1, 15_000)
+    server.await_renewals(4)
+    driver.leave()
+    driver.request(stage.name)
+    eventually("a warning", lambda: "still waiting" in stage.output())
+
+
+@scenario()
 def a_promise_after_a_reported_loss_does_not_revive_the_lock(stage: Stage) -> None:
     server, driver = hold(stage)
     server.always = drop_request

@@ -227,7 +227,7 @@ class JobCall {
       } catch (error) {
         const isOldNode = error instanceof FlomdError && this.#isFromOldNode(error);
         if (!(error instanceof UnavailableError || isOldNode) || end.passed || this.#signal?.aborted) throw error;
-        if (quietEnd.passed && !this.#service.lease?.validity.isPromised && transport.outage.claimWarning())
+        if (quietEnd.passed && !this.#service.lease?.validity.excusesOutage && transport.outage.claimWarning())
           warn(
             `${this.#subject} is waiting: ${error.message}; retrying for up to ${Math.ceil(end.remainingMs / 1000)} s more`,
           );

@@ -95,8 +95,9 @@ class Outage {
     );
   }
 
-  /** Returns true once per outage. */
+  /** Returns true once per outage, but not for an attempt that times out after the outage has ended. */
   claimWarning() {
+    if (!this.failure) return false;
     const isFirst = !this.#hasWarned;
     this.#hasWarned = true;
     return isFirst;

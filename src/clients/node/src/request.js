@@ -258,8 +258,8 @@ class Request extends Claim {
    * @param {number} remainingMs
    */
   #warn(failure, remainingMs) {
-    if (this.#hasWarned || this.#lease?.validity.isPromised) return;
-    this.#hasWarned = true;
+    if (this.#hasWarned || this.#lease?.validity.excusesOutage) return;
+    this.#hasWarned = this.#outage.failure !== undefined;
     if (!this.#outage.claimWarning()) return;
     const limit =
       remainingMs === Infinity ? 'without a time limit' : `for up to ${Math.ceil(remainingMs / 1000)} s more`;

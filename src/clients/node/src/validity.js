@@ -37,6 +37,11 @@ class Validity {
     return this.heard > this.givenUp;
   }
 
+  /** Whether a promise still lasts, so that an absent server is not worth a warning. */
+  get excusesOutage() {
+    return this.isPromised && !this.end.passed;
+  }
+
   /** @param {Deadline} sent */
   renew(sent) {
     this.#renewed = this.#renewed.orLater(sent);

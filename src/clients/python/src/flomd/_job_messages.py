@@ -120,8 +120,8 @@ class JobMessages:
                 left = end.remaining() if end and not _is_exiting() else self.search_left()
                 if not (is_patient and may_pass and left > 0):
                     raise
-                is_promised = service.lease and service.lease.validity.is_promised()
-                if quiet_end.passed() and not is_promised and service.transport.outage.claim_warning():
+                is_excused = service.lease and service.lease.validity.excuses_outage()
+                if quiet_end.passed() and not is_excused and service.transport.outage.claim_warning():
                     log.warning(
                         "the job %s is waiting: %s; retrying for up to %d s more", self.label, error, math.ceil(left)
                     )

@@ -87,8 +87,10 @@ class Outage:
         )
 
     def claim_warning(self) -> bool:
-        """Return true once per outage."""
+        """Return true once per outage, but not for an attempt that times out after the outage has ended."""
         with self._mutex:
+            if not self.failure:
+                return False
             has_warned, self._has_warned = self._has_warned, True
             return not has_warned
 

@@ -237,9 +237,9 @@ class Request(Claim):
         return next(self._backoff)
 
     def _warn(self, failure: FlomdError, remaining: float) -> None:
-        if self._has_warned or (self.lease and self.lease.validity.is_promised()):
+        if self._has_warned or (self.lease and self.lease.validity.excuses_outage()):
             return
-        self._has_warned = True
+        self._has_warned = self._outage.failure is not None
         if self._outage.claim_warning():
             limit = "without a time limit" if remaining == math.inf else f"for up to {math.ceil(remaining)} s more"
             log.warning("still waiting for %s: %s; retrying %s", self.label, failure, limit)

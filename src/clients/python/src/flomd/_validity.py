@@ -39,6 +39,10 @@ class Validity:
     def is_promised(self) -> bool:
         return self.heard > self.given_up
 
+    def excuses_outage(self) -> bool:
+        """Return whether a promise still lasts, so that an absent server is not worth a warning."""
+        return self.is_promised() and not self.end.passed()
+
     def is_fresh(self) -> bool:
         return not self._renewed.plus(self._ttl / 3).passed()
 
