@@ -264,7 +264,7 @@ def the_report_of_a_job_outlasts_both_its_call_and_its_lease(stage: Stage) -> No
 
 @scenario()
 def an_exiting_process_warns_of_the_outcome_of_a_job_instead_of_waiting(stage: Stage) -> None:
-    caller = Caller(stage)
+    caller = Caller(stage, timeout=600)
     if stage.client == "node":
         caller.start()
         caller.send("abort")

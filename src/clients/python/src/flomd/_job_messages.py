@@ -17,6 +17,9 @@ from ._request import QUIET_TIME
 from ._service import Service
 from ._support import Deadline, duration, log, monotonic, pauses
 
+# An exiting interpreter waits for a server only until a call is this many seconds old.
+EXIT_SEARCH_TIME = 10.0
+
 
 class JobMessages:
     """The messages bypass Lease.send(), because they renew nothing, and a report must arrive even after a loss.
@@ -36,8 +39,8 @@ class JobMessages:
 
     def search_left(self) -> float:
         """Return how much longer the call may wait for a server before it has the lock, or during an exit."""
-        search_time = 0 if _is_exiting() else self.service.search_time
-        return self._began + max(self.service.timeout, search_time) - monotonic()
+        limit = max(self.service.timeout, self.service.search_time)
+        return self._began + (min(limit, EXIT_SEARCH_TIME) if _is_exiting() else limit) - monotonic()
 
     def send(self, step: str, status: int | None = None, is_patient: bool = True) -> None:
         attempt, backoff = self._attempts(step, status, is_patient), pauses()
