@@ -413,8 +413,9 @@ public final class JobCall {
     private long pauseAfter(FlomMessage.LockAnswer answer) {
         LeaseReplyAttributes reply = answer.lease();
         boolean isOverrun = verdictOf(answer) == JobVerdict.OVERRUN;
-        boolean isTurnedAway = isOverrun || verdictOf(answer) == JobVerdict.HOST_WAITS;
-        if (isTurnedAway && reply != null && reply.leftMillis() > 0 && request.mayWait()) {
+        // Calls with different run IDs would wait side by side, and then run in a random order.
+        boolean mayAskAgain = (isOverrun && !first.run().isNamed()) || verdictOf(answer) == JobVerdict.HOST_WAITS;
+        if (mayAskAgain && reply != null && reply.leftMillis() > 0 && request.mayWait()) {
             allowForLateReport();
             return reply.leftMillis();
         }

@@ -32,6 +32,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -377,7 +379,12 @@ class OrderlyRestartIT {
         LockView.Resource before = engine().query(WholeTable::view).resources().get(0);
 
         Future<Boolean> retry = call(client(port, true), job, monday);
-        Future<Boolean> next = call(client(port, true), job, OncePer.runId("tuesday"));
+        ZoneOffset atNoon =
+                ZoneOffset.ofHours(12 - LocalTime.now(ZoneOffset.UTC).getHour());
+        Future<Boolean> next =
+                call(client(port, true), job, OncePer.period("day").inZone(atNoon));
+        assertThatThrownBy(call(client(port, true), job, OncePer.runId("tuesday"))::get)
+                .hasMessageContaining("so the run for tuesday cannot start");
         await().during(Duration.ofSeconds(3)).atMost(LIMIT).until(() -> !retry.isDone() && !next.isDone());
         next.cancel(true);
         engine().revoke(before.waiters().get(0).session(), "instead of its expiry");
