@@ -22,7 +22,7 @@ WORKDIR /build
 # The downloaded dependencies stay in the build cache until one of these files changes.
 COPY .mvn .mvn
 COPY pom.xml .
-RUN mvn -B -ntp -q ${MAVEN_FLAGS} -Dquick -DexcludeArtifactIds=maven-site-plugin dependency:resolve dependency:resolve-plugins
+RUN mvn -B -ntp -q ${MAVEN_FLAGS} -Dquick dependency:resolve
 # The commit that is being built. It must be passed in, because the build context does not include the Git repository.
 ARG REVISION=unknown
 COPY . .

@@ -35,8 +35,6 @@ maven=$(home_of mvn)
 
 mkdir -p "$work"
 {
-    # The Dockerfile also fetches plugins that no build uses, so the repository may lack them.
-    mvn -B -ntp -q -Dmaven.repo.local="$repository" -Dquick -DexcludeArtifactIds=maven-site-plugin dependency:resolve-plugins
     base=$(buildah "${store[@]}" from scratch)
     root=$(buildah "${store[@]}" mount "$base")
     src/test/scripts/debian-root.sh "$root"
