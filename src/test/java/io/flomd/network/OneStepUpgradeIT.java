@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -73,9 +74,13 @@ class OneStepUpgradeIT {
     void upgradedNodeDoesNotJoinUntilOtherNodesAreUpgraded() throws Exception {
         takeOrdersAt(nodes.names());
         oneAloneStaysAway("n3", List.of("n1", "n2"));
+        nodes.install("n3", OtherBuilds.earlier(WITHOUT_LEVELS), LEASE);
+        nodes.start("n3");
+        nodes.awaitReady("n3");
+        takeOrdersAt(List.of("n3"));
 
         clients.close();
-        for (String name : List.of("n1", "n2")) {
+        for (String name : nodes.names()) {
             assertThat(nodes.stop(name)).as(() -> nodes.log(name)).isZero();
             nodes.install(name, PackagedService.arguments(), LEASE);
         }
@@ -115,7 +120,10 @@ class OneStepUpgradeIT {
         awaitAnswer(alone, "/actuator/health/readiness", ADVICE);
         takeOrdersAt(others);
         nodes.stop(alone);
-        assertThat(files(nodes.directory(alone))).isEqualTo(disk);
+        Map<String, Integer> after = files(nodes.directory(alone));
+        // Every start notes the boot of its host. The earlier release ignores these files, as its return shows.
+        after.keySet().removeAll(Set.of("node.boots", "node.boots-seal"));
+        assertThat(after).isEqualTo(disk);
         await("locks for all clients of " + others).atMost(LIMIT).until(() -> clients.fewestGrants(others) > 0);
         assertThat(clients.failures(others)).isEmpty();
     }
