@@ -33,6 +33,7 @@ public final class CommandWorkload implements AutoCloseable {
     private final AtomicInteger granted = new AtomicInteger();
     private final AtomicInteger late = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
+    private final AtomicInteger unconfirmed = new AtomicInteger();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
     private volatile boolean isOver;
@@ -109,6 +110,9 @@ public final class CommandWorkload implements AutoCloseable {
         } else if (status == ExitStatus.OK && said.startsWith(HELD + "\n") && said.contains("flom_client_unlock")) {
             // The node failed just as the command exited, so flom could only warn that the release was not confirmed.
             lost.incrementAndGet();
+        } else if (status == ExitStatus.OK
+                && said.startsWith(HELD + "\nflom: warning: no server has confirmed the release")) {
+            unconfirmed.incrementAndGet();
         } else if (status == ExitStatus.GENERIC_ERROR && said.contains(" is lost: ")) {
             lost.incrementAndGet();
         } else if (status == ExitStatus.RESOURCE_BUSY
@@ -117,6 +121,11 @@ public final class CommandWorkload implements AutoCloseable {
         } else {
             failures.add("exit status " + status + ": " + said);
         }
+    }
+
+    /** Returns how many commands have sent their release to a node that did not answer. */
+    public int unconfirmedReleases() {
+        return unconfirmed.get();
     }
 
     /** Returns a description of each unexpected outcome. */
@@ -140,7 +149,7 @@ public final class CommandWorkload implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "%d shells: %d commands had the lock to their end, %d lost it, %d ended at their limit"
-                .formatted(threads.size(), granted.get(), lost.get(), late.get());
+        return "%d shells: %d commands had the lock to their end, %d lost it, %d ended at their limit, %d releases were not confirmed"
+                .formatted(threads.size(), granted.get(), lost.get(), late.get(), unconfirmed.get());
     }
 }

@@ -97,6 +97,7 @@ class RestartedNodesIT {
             nodes.start(node);
             nodes.awaitReady(node);
         }
+        assertThat(commands.unconfirmedReleases()).as("during orderly restarts").isZero();
         for (int i = 0; i < KILLS && !hasFailures(); i++) {
             if (i % KILLS_PER_FREEZE == 0) {
                 int frozen = random.nextInt(LoopbackNodes.COUNT);
