@@ -358,7 +358,6 @@ class OrderlyRestartIT {
         await().atMost(LIMIT).until(() -> !lock.isHeld());
     }
 
-    /** Prints how long the stop takes. The server is a process of its own, which halves the need for descriptors. */
     /** Without a grace time, the restart is like a crash: the leases get no promise. */
     @ParameterizedTest
     @ValueSource(strings = {"0s", "5m"})
@@ -397,6 +396,7 @@ class OrderlyRestartIT {
         return threads.submit(() -> client.runOnce(job, once, lock -> {}));
     }
 
+    /** Prints how long the stop takes. The server is a process of its own, which halves the need for descriptors. */
     @Test
     @Tag("release")
     void promisesTenThousandSessions() throws Exception {

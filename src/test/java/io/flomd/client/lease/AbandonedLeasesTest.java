@@ -5,24 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.ServerAddress;
 import io.flomd.client.failover.Failover;
-import io.flomd.wire.FlomMessage;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AbandonedLeasesTest {
     private static final ClientSettings SETTINGS = ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", 1));
-
-    private static final class SilentLink extends LeaseLink {
-        @Override
-        void send(LeaseLink.Message message) {}
-
-        @Override
-        void send(FlomMessage message) {}
-
-        @Override
-        void close(boolean isFinished) {}
-    }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})

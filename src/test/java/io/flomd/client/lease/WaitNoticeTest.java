@@ -8,7 +8,6 @@ import io.flomd.client.ServerAddress;
 import io.flomd.client.failover.Failover;
 import io.flomd.client.failover.Patience;
 import io.flomd.client.failover.Refusals;
-import io.flomd.wire.FlomMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -24,16 +23,7 @@ class WaitNoticeTest {
 
         @Override
         public LeaseLink connect(Failover.Attempt attempt) {
-            return new LeaseLink() {
-                @Override
-                void send(LeaseLink.Message message) {}
-
-                @Override
-                void send(FlomMessage message) {}
-
-                @Override
-                void close(boolean isFinished) {}
-            };
+            return new SilentLink();
         }
     }
 
