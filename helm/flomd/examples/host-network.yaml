@@ -1,7 +1,5 @@
-# A persistent single server with host networking. External clients discover it by multicast.
-cluster:
-  enabled: true
-  nodes: 1
+# A single server in memory with host networking. External clients discover it by multicast.
+# A restart loses its locks, so prefer host-network-persistent.yaml for a new release.
 discovery:
   mode: hostNetwork
   # Give the clients the same name, as ServiceName in flom.conf.

@@ -1,17 +1,5 @@
 ---
 apiVersion: v1
-kind: Secret
-metadata:
-  name: flomd-nodes
-  namespace: locking
-  labels:
-    app.kubernetes.io/component: nodes
-type: Opaque
-immutable: true
-data:
-  secret: RANDOM
----
-apiVersion: v1
 kind: ConfigMap
 metadata:
   name: flomd
@@ -23,12 +11,6 @@ data:
     flom:
       admin:
         operator-token-file: /etc/flomd/tokens/operator-token
-      cluster:
-        data-directory: /var/lib/flomd/node
-        listen-address: ${FLOMD_HOST_IP}
-        members:
-        - flomd-0=flomd-0.flomd-nodes.locking.svc.cluster.local
-        port: 28016
       daemon:
         multicast-address: 239.255.0.1
         multicast-port: 28015
@@ -44,10 +26,6 @@ data:
         - flomd.locking
         - flomd.locking.svc
         - flomd.locking.svc.cluster.local
-        - ${FLOM_CLUSTER_NODE}.flomd-nodes
-        - ${FLOM_CLUSTER_NODE}.flomd-nodes.locking
-        - ${FLOM_CLUSTER_NODE}.flomd-nodes.locking.svc
-        - ${FLOM_CLUSTER_NODE}.flomd-nodes.locking.svc.cluster.local
         - locks.example.com
       network:
         network-interface: eth0
@@ -60,27 +38,6 @@ data:
     spring:
       lifecycle:
         timeout-per-shutdown-phase: 20s
----
-apiVersion: v1
-kind: Service
-metadata:
-  name: flomd-nodes
-  namespace: locking
-  labels:
-    app.kubernetes.io/component: nodes
-spec:
-  type: ClusterIP
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    app.kubernetes.io/name: flomd
-    app.kubernetes.io/instance: flomd
-    app.kubernetes.io/component: server
-  ports:
-    - name: nodes
-      port: 28016
-      targetPort: nodes
-      protocol: TCP
 ---
 apiVersion: v1
 kind: Service
@@ -186,11 +143,9 @@ metadata:
   namespace: locking
   labels:
     app.kubernetes.io/component: server
-  annotations:
-    checksum/rollout: CHECKSUM
 spec:
   replicas: 1
-  serviceName: flomd-nodes
+  serviceName: flomd
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -232,15 +187,6 @@ spec:
                 - ALL
             readOnlyRootFilesystem: true
           env:
-            - name: FLOM_CLUSTER_NODE
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
-            - name: FLOM_CLUSTER_SECRET
-              valueFrom:
-                secretKeyRef:
-                  key: secret
-                  name: flomd-nodes
             - name: FLOMD_HOST_IP
               valueFrom:
                 fieldRef:
@@ -257,10 +203,6 @@ spec:
             - name: http
               containerPort: 8080
               hostPort: 8080
-              protocol: TCP
-            - name: nodes
-              containerPort: 28016
-              hostPort: 28016
               protocol: TCP
           startupProbe:
             httpGet:
@@ -305,8 +247,6 @@ spec:
               readOnly: true
             - mountPath: /tmp
               name: tmp
-            - mountPath: /var/lib/flomd
-              name: data
       volumes:
         - configMap:
             name: flomd
@@ -320,36 +260,6 @@ spec:
           name: tmp
       nodeSelector:
         flomd.io/node: 'true'
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - labelSelector:
-                matchLabels:
-                  app.kubernetes.io/component: server
-                  app.kubernetes.io/instance: flomd
-                  app.kubernetes.io/name: flomd
-              topologyKey: kubernetes.io/hostname
-      topologySpreadConstraints:
-        - labelSelector:
-            matchLabels:
-              app.kubernetes.io/component: server
-              app.kubernetes.io/instance: flomd
-              app.kubernetes.io/name: flomd
-          maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-  persistentVolumeClaimRetentionPolicy:
-    whenDeleted: Retain
-    whenScaled: Retain
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes:
-          - ReadWriteOnce
-        resources:
-          requests:
-            storage: 4Gi
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -407,29 +317,11 @@ spec:
         - alert: FlomdDrainStuck
           expr: max by (namespace, job) (flom_draining_seconds{namespace="locking",job="flomd"}) > 300
         - alert: FlomdDiscoveryUnanswered
-          expr: sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{namespace="locking",job="flomd",outcome=~"limited|unreachable|send-failed"}[5m])) > 0
+          expr: sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{namespace="locking",job="flomd",outcome=~"limited|unreachable|not-listening|send-failed"}[5m])) > 0
         - alert: FlomdGroupConflict
           expr: max by (namespace, job) (max_over_time(flom_discovery_conflicts{namespace="locking",job="flomd"}[2m]) or max_over_time(flom_discovery_other_tables{namespace="locking",job="flomd"}[2m])) > 0
         - alert: FlomdGroupShared
           expr: max by (namespace, job) (max_over_time(flom_discovery_other_tables{namespace="locking",job="flomd"}[2m]) - max_over_time(flom_discovery_conflicts{namespace="locking",job="flomd"}[2m])) > 0
-        - alert: FlomdNoLeader
-          expr: max by (namespace, job) (flom_cluster_leader_known{namespace="locking",job="flomd"}) == 0
-        - alert: FlomdNodeMissing
-          expr: min by (namespace, job) (flom_cluster_nodes_open{namespace="locking",job="flomd"} - flom_cluster_members{namespace="locking",job="flomd"}) < 0 unless count by (namespace, job) (max_over_time(flom_cluster_ready{namespace="locking",job="flomd"}[5m]) == 1) >= max by (namespace, job) (flom_cluster_members{namespace="locking",job="flomd"})
-        - alert: FlomdNodeBehind
-          expr: max by (namespace, job) (flom_cluster_applied{namespace="locking",job="flomd"}) - min by (namespace, job) (flom_cluster_applied{namespace="locking",job="flomd"}) > 100000
-        - alert: FlomdLeaseNearEnd
-          expr: min by (namespace, job) (flom_cluster_lease_left_seconds{namespace="locking",job="flomd"} and flom_cluster_ready{namespace="locking",job="flomd"} == 1) < 1
-        - alert: FlomdNodeStalled
-          expr: max by (namespace, job) (flom_cluster_disk_stall_seconds{namespace="locking",job="flomd"}) >= 5 or sum by (namespace, job) (increase(flom_cluster_resignations_total{namespace="locking",job="flomd"}[10m])) > 0
-        - alert: FlomdDiskNearFull
-          expr: min by (namespace, job) (flom_cluster_disk_free_bytes{namespace="locking",job="flomd"}) < 536870912
-        - alert: FlomdMembersDiffer
-          expr: max by (namespace, job) (flom_cluster_members_differ{namespace="locking",job="flomd"}) > 0
-        - alert: FlomdTablesDiffer
-          expr: max by (namespace, job) (flom_cluster_tables{namespace="locking",job="flomd"}) > 1
-        - alert: FlomdNodeCertificateExpires
-          expr: min by (namespace, job) (flom_cluster_tls_certificate_expiry_seconds{namespace="locking",job="flomd"}) - time() < 1209600
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

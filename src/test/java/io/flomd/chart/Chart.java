@@ -63,13 +63,6 @@ final class Chart {
         return mode.equals(DEFAULT) ? "{}\n" : read(EXAMPLES.resolve(mode + ".yaml"));
     }
 
-    /** Returns the values of a mode for a server in memory. */
-    static String valuesInMemory(String mode) {
-        Map<String, Object> values = Yamls.load(values(mode));
-        values.remove("cluster");
-        return Yamls.dump(values);
-    }
-
     /** Renders the chart in this mode, and caches the result. */
     static RenderedChart render(String mode) {
         return BY_MODE.computeIfAbsent(mode, absent -> renderValues(values(absent)));

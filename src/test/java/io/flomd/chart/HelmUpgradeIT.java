@@ -6,9 +6,11 @@ import io.flomd.chart.HelmCommand.Run;
 import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -126,7 +128,7 @@ class HelmUpgradeIT {
                 "--reuse-values",
                 "--reset-then-reuse-values",
                 "-f OLD",
-                "-f helm/flomd/examples/host-network.yaml --set cluster.enabled=false"
+                "-f helm/flomd/examples/host-network.yaml"
             })
     void keepsAnnouncingHostIpAfterUpgrade(String values) {
         String old = folder.resolve("helm/flomd/examples/host-network.yaml").toString();
@@ -136,6 +138,18 @@ class HelmUpgradeIT {
             assertThat(succeed("helm upgrade flomd helm/flomd" + OPTIONS + values.replace("OLD", old) + unmonitored))
                     .contains("Replies announce the host IP");
             assertThat(api.objects().get("StatefulSet/flomd").toString()).contains("FLOM_DISCOVERY_ADVERTISED_ADDRESS");
+        }
+    }
+
+    /** Deployment scripts name these files, so other values would change what they deploy. */
+    @Test
+    void releasedExamplesKeepTheirValues() throws IOException {
+        installEarlier(ALWAYS_HOST_IP, "");
+        try (Stream<Path> examples = Files.list(folder.resolve("helm/flomd/examples"))) {
+            assertThat(examples)
+                    .isNotEmpty()
+                    .allSatisfy(released -> assertThat(Yamls.load(Chart.read(folder.relativize(released))))
+                            .isEqualTo(Yamls.load(Chart.read(released))));
         }
     }
 

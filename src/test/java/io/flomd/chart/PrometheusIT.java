@@ -58,7 +58,7 @@ class PrometheusIT {
     void start(@TempDir Path directory) throws Exception {
         SystemRequirements.requirePrograms("prometheus", "promtool");
         service = ChartService.start(
-                Chart.renderValues(Chart.valuesInMemory("host-network")),
+                Chart.render("host-network"),
                 directory,
                 "--flom.network.network-interface=lo",
                 "--flom.cluster.data-directory=" + directory.resolve("locks"),

@@ -76,7 +76,7 @@ class PrometheusQueriesTest {
     @BeforeAll
     void scrapeAServiceInUse(@TempDir Path directory) throws Exception {
         SystemRequirements.requireInterfaceLo();
-        RenderedChart chart = Chart.renderValues(Chart.valuesInMemory("host-network"));
+        RenderedChart chart = Chart.render("host-network");
         try (ConfigurableApplicationContext context = ChartService.start(
                 chart,
                 directory,

@@ -38,7 +38,9 @@ class RestrictedProfileTest {
                 "flomd: host port 28015 TCP",
                 "flomd: host port 28015 UDP",
                 "flomd: host port 8080 TCP");
-        if (mode.startsWith("host-network")) {
+        if (mode.equals("host-network")) {
+            assertThat(violations).isEqualTo(ofTheHost);
+        } else if (mode.startsWith("host-network")) {
             assertThat(violations)
                     .containsAll(ofTheHost)
                     .contains("flomd: host port 28016 TCP")

@@ -71,7 +71,7 @@ class RunbooksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"host-network", "host-network-cluster"})
+    @ValueSource(strings = {"host-network", "host-network-persistent", "host-network-cluster"})
     void eachAlertLinksToItsPageWhenRunbookUrlIsSet(String mode) {
         String values = "\nprometheusRule: {enabled: true, runbookUrl: 'https://wiki.example.com/flomd/'}\n";
         PrometheusRule rules = Chart.renderValues(Chart.values(mode) + values).one(PrometheusRule.class);
@@ -83,7 +83,7 @@ class RunbooksTest {
 
     /** The commands must work for both a standalone server and a cluster. */
     @ParameterizedTest
-    @ValueSource(strings = {"host-network", "host-network-cluster"})
+    @ValueSource(strings = {"host-network", "host-network-persistent", "host-network-cluster"})
     void runbooksMentionOnlyExistingKubernetesObjects(String mode) {
         RenderedChart chart = Chart.renderValues(Chart.values(mode) + "\nprometheusRule: {enabled: true}\n");
         List<String> there = new ArrayList<>(List.of("\"$POD\"", "\"$pod\""));

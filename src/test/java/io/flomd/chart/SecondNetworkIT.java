@@ -57,7 +57,7 @@ class SecondNetworkIT {
 
     private PodsOnHosts start(String advertised) throws IOException {
         RenderedChart chart = Chart.renderValues(
-                Chart.values("host-network").replace("eth0", "eth1\n  advertisedAddress: " + advertised));
+                Chart.values("host-network-persistent").replace("eth0", "eth1\n  advertisedAddress: " + advertised));
         return new PodsOnHosts(
                 chart, root, Map.of(), host -> host.connect("eth1", "10.80.0.1/24", client, "eth0", "10.80.0.2/24"));
     }

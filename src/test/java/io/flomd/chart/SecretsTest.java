@@ -106,7 +106,7 @@ class SecretsTest {
 
     @Test
     void issuedCertificateHasTheServiceName() {
-        RenderedChart chart = Chart.renderValues(Chart.values("tls") + Chart.values("host-network"));
+        RenderedChart chart = Chart.renderValues(Chart.values("tls") + Chart.values("host-network-persistent"));
         assertThat(chart.one(Certificate.class).getSpec().dnsNames()).contains("locks.example.com", "*.flomd-nodes");
     }
 

@@ -1,0 +1,17 @@
+# A persistent single server with host networking. External clients discover it by multicast.
+cluster:
+  enabled: true
+  nodes: 1
+discovery:
+  mode: hostNetwork
+  # Give the clients the same name, as ServiceName in flom.conf.
+  serviceName: locks.example.com
+  networkInterface: eth0
+# Pin the pod to one host, because clients may be configured with its address.
+nodeSelector:
+  flomd.io/node: "true"
+# Scraping and alerts require the Prometheus Operator.
+serviceMonitor:
+  enabled: true
+prometheusRule:
+  enabled: true
