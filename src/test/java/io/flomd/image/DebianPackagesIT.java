@@ -181,7 +181,8 @@ class DebianPackagesIT {
 
         upgradeAndHold(tableLevel);
         run("flom -r /after --take=1h && flom -r /kept --keep=1h -- true");
-        String job = "flom -r /nightly --once-per=day -- echo ran";
+        // With a period of a day, flom would add a warning after 23:00.
+        String job = "flom -r /minutely --once-per=minute -- echo ran";
         if (tableLevel < LockTable.LEVEL_6) {
             assertThat(host.run(job).output()).contains("flom.cluster.max-level");
         } else {

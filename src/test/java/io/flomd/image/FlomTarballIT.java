@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,15 +141,15 @@ class FlomTarballIT {
                 .isEqualTo(new Run(0, "locked"));
     }
 
-    /** At any time, the date in one of these zones differs from that in UTC. */
+    /** With the time of UTC, the run in the first zone would always belong to the previous day. */
     @ParameterizedTest
     @ValueSource(strings = {"Pacific/Kiritimati", "Pacific/Pago_Pago"})
     void namesDayInZoneThatSystemLacks(String zone) {
-        String before = LocalDate.now(ZoneId.of(zone)).toString();
-        assertThat(run("TZ=" + zone + " flom -r /" + zone + " --once-per=day -- true"))
+        // The period begins in this hour, because flom warns of a run near the end of its period.
+        LocalDateTime now = LocalDateTime.now(ZoneId.of(zone));
+        assertThat(run("TZ=%s flom -r /%s --once-per=day@%02d:00 -- true".formatted(zone, zone, now.getHour())))
                 .isEqualTo(new Run(0, ""));
-        String after = LocalDate.now(ZoneId.of(zone)).toString();
-        assertThat(run("flom --json --show /" + zone).output()).containsAnyOf(before + '"', after + '"');
+        assertThat(run("flom --json --show /" + zone).output()).contains(now.toLocalDate() + "\"");
     }
 
     @ParameterizedTest
