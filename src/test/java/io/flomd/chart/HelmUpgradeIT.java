@@ -144,7 +144,7 @@ class HelmUpgradeIT {
     /** Deployment scripts name these files, so other values would change what they deploy. */
     @Test
     void releasedExamplesKeepTheirValues() throws IOException {
-        installEarlier(ALWAYS_HOST_IP, "");
+        unpackChart(Releases.LATEST);
         try (Stream<Path> examples = Files.list(folder.resolve("helm/flomd/examples"))) {
             assertThat(examples)
                     .isNotEmpty()
@@ -169,12 +169,16 @@ class HelmUpgradeIT {
         return Yamls.map(api.objects().get("StatefulSet/flomd").get("spec")).get("replicas");
     }
 
+    private void unpackChart(String commit) {
+        succeed("git -c safe.directory=\"$PWD\" archive " + commit + " helm/flomd | tar x -C " + folder);
+    }
+
     private void installEarlier(String values) {
         installEarlier(EARLIER, values);
     }
 
     private void installEarlier(String commit, String values) {
-        succeed("git -c safe.directory=\"$PWD\" archive " + commit + " helm/flomd | tar x -C " + folder);
+        unpackChart(commit);
         succeed("helm install flomd " + folder.resolve("helm/flomd") + OPTIONS + values);
         api.takeChanges();
     }
