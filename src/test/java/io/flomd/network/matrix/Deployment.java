@@ -58,6 +58,9 @@ final class Deployment implements AutoCloseable {
 
     private int termBeforeFault;
 
+    /** How many milliseconds each request of {@link #revoke} took. */
+    private List<Long> revocationMillis = List.of();
+
     Deployment(Layout layout, Fault fault, Path folder, Programs programs) throws IOException {
         this.fault = fault;
         this.folder = folder;
@@ -211,12 +214,23 @@ final class Deployment implements AutoCloseable {
 
     /** Revokes locks with one process, because more would start slowly while the first jobs are being stopped. */
     void revoke(List<String> tokens) {
-        nodes.curl(
+        String output = nodes.curl(
                 holderNode,
                 "/api/v1/locks/{" + String.join(",", tokens) + "}?reason=test",
                 "-m30",
                 "-XDELETE",
+                "-o/dev/null",
+                "-w%{time_total}\\n",
                 "-HAuthorization: Bearer " + OPERATOR_TOKEN);
+        revocationMillis = output.lines()
+                .map(seconds -> (long) (Double.parseDouble(seconds) * 1000))
+                .toList();
+        assertThat(revocationMillis).hasSameSizeAs(tokens);
+    }
+
+    /** Returns the milliseconds that {@link #revoke} spent on the locks before this one, or 0 for any other fault. */
+    long revocationDelay(int index) {
+        return revocationMillis.stream().limit(index).mapToLong(Long::longValue).sum();
     }
 
     void remove(String node) {

@@ -134,8 +134,7 @@ final class Trial {
         List<Contest> others =
                 contests.stream().filter(contest -> !runs.contains(contest)).toList();
         if (!isServing) {
-            return contests.stream()
-                    .collect(Collectors.toMap(contest -> contest, contest -> new Timeline(stopFrom, nextFrom, 0)));
+            return contests.stream().collect(Collectors.toMap(contest -> contest, contest -> timeline(contest, 0)));
         }
         boolean frozen = fault == Fault.CLIENT_FROZEN;
         // A fault that ends here must first have outlasted the longest lease.
@@ -145,28 +144,34 @@ final class Trial {
         if (frozen) {
             stopFrom = System.currentTimeMillis();
         }
-        Timeline ofOthers = new Timeline(stopFrom, nextFrom, elections);
-        finish(others, ofOthers);
+        finish(others);
 
         awaitDecisions(runs);
-        Timeline ofRuns = new Timeline(stopFrom, nextFrom, site.extraElections());
-        finish(runs, ofRuns);
+        int electionsOfRuns = site.extraElections();
+        finish(runs);
         runs.forEach(run -> run.latecomer().start());
         awaitEnd(runs);
         return contests.stream()
-                .collect(Collectors.toMap(contest -> contest, contest -> runs.contains(contest) ? ofRuns : ofOthers));
+                .collect(Collectors.toMap(
+                        contest -> contest,
+                        contest -> timeline(contest, runs.contains(contest) ? electionsOfRuns : elections)));
+    }
+
+    /** Locks are revoked one after another, so the clock of each contest starts with the request for its own lock. */
+    private Timeline timeline(Contest contest, int extraElections) {
+        long delay = site.revocationDelay(contests.indexOf(contest));
+        return new Timeline(stopFrom + delay, nextFrom + delay, extraElections);
     }
 
     private void awaitDecisions(List<Contest> group) {
-        Timeline timeline = new Timeline(stopFrom, nextFrom, 0);
-        group.forEach(contest -> watchUntil(group, contest.nextDeadline(timeline), contest::isDecided));
+        group.forEach(contest -> watchUntil(group, contest.nextDeadline(timeline(contest, 0)), contest::isDecided));
     }
 
-    private void finish(List<Contest> group, Timeline timeline) throws IOException {
+    private void finish(List<Contest> group) throws IOException {
         for (Contest contest : group) {
             watchUntil(
                     group,
-                    contest.holderDeadline(timeline),
+                    contest.holderDeadline(timeline(contest, 0)),
                     () -> !contest.holder().isRunning());
         }
         // These handovers are timed, and dozens of clients run their code for the first time.
