@@ -121,7 +121,11 @@ enum Fault {
         switch (this) {
             case NONE -> {}
             case CLIENT_KILLED -> {
-                // The processes are suspended first, so that none of them can react to the death of another.
+                // A suspended client leaves heartbeats unread, so its death is a reset, which crash detection ignores.
+                contests.stream()
+                        .filter(contest -> contest.client().attachesLease())
+                        .forEach(contest -> contest.holder().kill());
+                // The others are suspended first, so that none of them can react to the death of another.
                 site.holderHost.signalAll("STOP");
                 site.holderHost.signalAll("KILL");
             }

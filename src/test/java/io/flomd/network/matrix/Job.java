@@ -90,6 +90,11 @@ final class Job {
         process.process().toHandle().destroy();
     }
 
+    /** Sends KILL to the client. */
+    void kill() {
+        process.process().toHandle().destroyForcibly();
+    }
+
     boolean hasStarted() {
         return file.toFile().length() > 0;
     }
