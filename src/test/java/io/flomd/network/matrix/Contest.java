@@ -41,6 +41,11 @@ record Contest(Cell cell, Client client, Job holder, Job next, Job latecomer) {
         return client == Client.ONCE_PER ? RunTable.promise(cell) : FailureTable.promise(cell, client);
     }
 
+    /** Whether the lock must change hands without waiting for a lease or a connection to time out. */
+    boolean isHandedOverAtOnce() {
+        return !promise().mustSurvive() && promise().nextMillis() <= Timers.CRASH_DELAY + Timers.HANDOVER;
+    }
+
     /** Returns until when the next job must be watched, in epoch milliseconds. */
     long nextDeadline(Timeline timeline) {
         long due = timeline.nextDue(promise()) + Judge.SLACK_MILLIS;

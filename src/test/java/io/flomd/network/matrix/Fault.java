@@ -92,6 +92,11 @@ enum Fault {
         return restartsAtOnce() || this == DISK_PAUSES;
     }
 
+    /** Whether the outage may last longer than any lease, because the server has stopped in an orderly way. */
+    boolean isLongOutage() {
+        return isOutage() && !isShortOutage() && this != DISK_FILLS;
+    }
+
     boolean restartsAtOnce() {
         return this == SERVER_CRASHES || this == RESTART;
     }

@@ -48,7 +48,7 @@ final class Trial {
         try {
             cores.admit(() -> setUp(folder));
             strikeAtRandomTime();
-            if (fault.isOutage() && !fault.restartsAtOnce()) {
+            if (fault.isLongOutage()) {
                 endOutage();
             }
             Map<Contest, Timeline> timelines = watch();
@@ -98,7 +98,7 @@ final class Trial {
         }
     }
 
-    /** Causes the fault. A server that must be back soon also starts here, while it has the cores to itself. */
+    /** Causes the fault, and keeps the cores for a server that must be back soon and for immediate handovers. */
     private void strike() throws IOException {
         site.markTerm();
         lineups.forEach(Lineup::requireIntact);
@@ -113,9 +113,13 @@ final class Trial {
         stopFrom = struck;
         nextFrom = struck;
         lineups.forEach(Lineup::afterFault);
-        if (fault.restartsAtOnce()) {
+        if (fault.isLongOutage()) {
+            return;
+        }
+        if (fault.isOutage()) {
             endOutage();
         }
+        awaitDecisions(contests.stream().filter(Contest::isHandedOverAtOnce).toList());
     }
 
     private void endOutage() throws IOException {
