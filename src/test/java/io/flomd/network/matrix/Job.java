@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 final class Job {
     static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final Pattern STEP = Pattern.compile("(\\d+) (\\d+)\n");
+    private static final Pattern LOSS = Pattern.compile("lock on resource '[^']+' (is|was) lost: ");
 
     private final Host host;
     private final Path file;
@@ -34,6 +36,7 @@ final class Job {
     private long launchedMillis;
     private int earlierAttempts;
     private String firstOutput = "";
+    private OptionalLong lostBeforeWork = OptionalLong.empty();
 
     Job(Host host, List<String> client, Path file) throws IOException {
         this.host = host;
@@ -71,6 +74,9 @@ final class Job {
         if (hasExited() && !hasStarted() && now - launchedMillis >= interval.toMillis()) {
             if (earlierAttempts++ == 0) {
                 firstOutput = process.text() + "\nlast attempt: ";
+                if (LOSS.matcher(firstOutput).find()) {
+                    lostBeforeWork = OptionalLong.of(exitMillis.join());
+                }
             }
             start();
         }
@@ -129,7 +135,7 @@ final class Job {
                 .results()
                 .map(step -> Long.valueOf(step.group(1)))
                 .toList();
-        return new Trace(steps, text.endsWith("done\n"), status, earlierAttempts);
+        return new Trace(steps, text.endsWith("done\n"), status, earlierAttempts, lostBeforeWork);
     }
 
     /** Returns the result of the client's current process. */

@@ -34,13 +34,10 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
     /** Judges a holder whose successor waits for the lock. */
     Set<Violation> queued(Trace holder, Trace next) {
         Set<Violation> found = holder(holder, next);
-        // During a handover, the successor may already hold the lock when the fault strikes, and share a holder's fate.
-        boolean mayLoseLock = moment.isHandover()
-                && !promise.mustSurvive()
-                && next.ran()
-                && next.first() < timeline.stopFrom() + SLACK_MILLIS;
-        if (next.gaveUp()
-                || (next.ran() && !next.reportedSuccess() && !mayLoseLock)
+        boolean wasStruckBeforeWork =
+                next.earlierAttempts() == 1 && next.lostBeforeWork().stream().anyMatch(this::mayLoseLockHeldAt);
+        if ((next.gaveUp() && !wasStruckBeforeWork)
+                || (next.ran() && !next.reportedSuccess() && !mayLoseLockHeldAt(next.first()))
                 || (promise.mustSurvive() && holder.gaveUp())) {
             found.add(Violation.WAITER_FAILED);
         }
@@ -50,6 +47,11 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
             found.add(Violation.RESUMED_LATE);
         }
         return found;
+    }
+
+    /** During a handover, the successor may already hold the lock when the fault strikes, and share a holder's fate. */
+    private boolean mayLoseLockHeldAt(long time) {
+        return moment.isHandover() && !promise.mustSurvive() && time < timeline.stopFrom() + SLACK_MILLIS;
     }
 
     private long due(Trace holder, Trace next) {

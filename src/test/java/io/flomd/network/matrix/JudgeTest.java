@@ -26,6 +26,10 @@ class JudgeTest {
         return new Trace(List.of(steps), true, OptionalInt.of(0), 0);
     }
 
+    private static Trace replaced(int times, OptionalLong lostBeforeWork) {
+        return new Trace(List.of(20_000L), true, OptionalInt.of(0), times, lostBeforeWork);
+    }
+
     @Test
     void allowsSlackForTimesButNoMore() {
         assertThat(SAFE.queued(lostAt(34_000), completed(50_000L))).isEmpty();
@@ -99,7 +103,7 @@ class JudgeTest {
 
     @Test
     void reportsFailedWaiterAndStillJudgesItsReplacement() {
-        Trace replaced = new Trace(List.of(20_000L), true, OptionalInt.of(0), 1);
+        Trace replaced = replaced(1, OptionalLong.empty());
         assertThat(SAFE.queued(lostAt(10), replaced)).containsExactly(Violation.WAITER_FAILED);
         assertThat(SAFE.queued(lostAt(20_001), replaced)).containsExactly(Violation.OVERLAP, Violation.WAITER_FAILED);
         assertThat(KEEPING.queued(GAVE_UP, completed(10L))).containsExactly(Violation.WAITER_FAILED);
@@ -111,6 +115,21 @@ class JudgeTest {
         assertThat(SAFE.queued(lostAt(0), failed)).containsExactly(Violation.WAITER_FAILED);
         assertThat(new Judge(HANDOVER, Moment.RELEASE, AT_ZERO).queued(completed(-1L), failed))
                 .isEmpty();
+    }
+
+    @Test
+    void acceptsLossBeforeFirstStepOnlyIfFaultStruckSuccessorAsHolder() {
+        Judge releasing = new Judge(HANDOVER, Moment.RELEASE, AT_ZERO);
+        Trace holder = completed(-1L);
+        Trace struck = replaced(1, OptionalLong.of(100));
+        assertThat(releasing.queued(holder, struck)).isEmpty();
+        assertThat(List.of(
+                        SAFE.queued(holder, struck),
+                        new Judge(SURVIVAL, Moment.RELEASE, AT_ZERO).queued(holder, struck),
+                        releasing.queued(holder, replaced(1, OptionalLong.empty())),
+                        releasing.queued(holder, replaced(1, OptionalLong.of(5_000))),
+                        releasing.queued(holder, replaced(2, OptionalLong.of(100)))))
+                .allSatisfy(found -> assertThat(found).containsExactly(Violation.WAITER_FAILED));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.flomd.network.matrix;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * What a job wrote and how its client exited.
@@ -11,8 +12,13 @@ import java.util.OptionalInt;
  * @param done whether the job completed its work
  * @param status the exit status, or empty if the client is still running
  * @param earlierAttempts how often the client had exited without running the job, and was started again
+ * @param lostBeforeWork when the first of those attempts exited, if it had got its lock and reported its loss
  */
-record Trace(List<Long> steps, boolean done, OptionalInt status, int earlierAttempts) {
+record Trace(List<Long> steps, boolean done, OptionalInt status, int earlierAttempts, OptionalLong lostBeforeWork) {
+    Trace(List<Long> steps, boolean done, OptionalInt status, int earlierAttempts) {
+        this(steps, done, status, earlierAttempts, OptionalLong.empty());
+    }
+
     /** Whether the client has ever exited without running its job. */
     boolean gaveUp() {
         return earlierAttempts > 0 || (!ran() && status.isPresent());
