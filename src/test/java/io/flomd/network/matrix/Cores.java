@@ -10,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class Cores {
     private final Lock admission = new ReentrantLock(true);
+    private final Lock queue = new ReentrantLock(true);
     private final Lock turn = new ReentrantLock(true);
 
     interface Work {
@@ -23,6 +24,11 @@ final class Cores {
 
     /** Runs the work while no other trial starts processes. */
     void use(Work work) throws IOException {
+        holding(queue, () -> useNext(work));
+    }
+
+    /** Like {@link #use}, but goes before the trials that wait there. */
+    void useNext(Work work) throws IOException {
         holding(turn, work);
     }
 

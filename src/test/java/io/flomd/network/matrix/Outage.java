@@ -53,27 +53,29 @@ final class Outage {
         }
     }
 
+    /** Returns for how many milliseconds the servers must stay stopped before {@link #end} is called. */
+    static long downtime(Fault fault) {
+        return switch (fault) {
+            case NODES_STOPPED_IN_TURN, NODES_STOPPED_TOGETHER -> 2 * Timers.SESSION;
+            case UPGRADE -> UNPACKING.toMillis();
+            case REBOOT -> REBOOT.toMillis();
+            default -> 0;
+        };
+    }
+
     /**
-     * Lets the outage last for its time, and removes its cause. Returns whether the server then serves again.
+     * Removes the cause of the outage, after a disk fault has lasted for its time. Returns whether the server then
+     * serves again.
      *
      * @param began when the fault struck, in epoch milliseconds
      */
     boolean end(Fault fault, long began) throws IOException {
         switch (fault) {
             case SERVER_CRASHES, RESTART -> {}
-            case NODES_STOPPED_IN_TURN, NODES_STOPPED_TOGETHER -> {
-                Pause.until(began + 2 * Timers.SESSION);
-                nodes.names().forEach(nodes::start);
-            }
+            case NODES_STOPPED_IN_TURN, NODES_STOPPED_TOGETHER -> nodes.names().forEach(nodes::start);
             case PATCH_DAY_JOBS_FIRST, PATCH_DAY_SERVER_FIRST, PATCH_DAY_TOGETHER -> site.rebootHolderNode();
-            case UPGRADE -> {
-                Pause.until(began + UNPACKING.toMillis());
-                site.removeClassArchive();
-            }
-            case REBOOT -> {
-                Pause.until(began + REBOOT.toMillis());
-                nodes.reconnect(nodes.host(server));
-            }
+            case UPGRADE -> site.removeClassArchive();
+            case REBOOT -> nodes.reconnect(nodes.host(server));
             case DISK_PAUSES -> {
                 Pause.until(began + DISK_PAUSE.toMillis());
                 site.resume();

@@ -49,7 +49,9 @@ final class Trial {
             cores.admit(() -> setUp(folder));
             strikeAtRandomTime();
             if (fault.isLongOutage()) {
-                endOutage();
+                Pause.until(struck + Outage.downtime(fault));
+                // The servers must be back within their grace time, so they cannot wait for all other trials.
+                cores.useNext(this::endOutage);
             }
             Map<Contest, Timeline> timelines = watch();
             return lineups.stream()
