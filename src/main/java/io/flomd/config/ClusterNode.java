@@ -247,7 +247,7 @@ final class ClusterNode implements AutoCloseable {
     }
 
     boolean mayPause() {
-        return control.status().mayPause();
+        return MemoryRelease.mayPause(control.status(), name, Clock.systemUTC().instant());
     }
 
     ServiceStatus.Cluster report() {

@@ -1,10 +1,13 @@
 package io.flomd.config;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.flomd.cluster.LogStatus;
 import io.flomd.engine.LockEngine;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +73,18 @@ final class MemoryRelease implements AutoCloseable {
         release.timer.scheduleWithFixedDelay(
                 MemoryRelease::trimNativeHeap, TRIM_SECONDS, TRIM_SECONDS, TimeUnit.SECONDS);
         return release;
+    }
+
+    /**
+     * Whether the cluster can do without this node now. Nodes that started together also become idle together, and the
+     * leader would lose its majority if they paused at once. The members therefore take turns of one interval. A free
+     * interval follows each turn, to allow for the pause itself and for clocks that differ.
+     */
+    static boolean mayPause(LogStatus log, String node, Instant now) {
+        List<String> names = log.members().stream().map(LogStatus.Member::name).toList();
+        long interval = now.getEpochSecond() / INTERVAL.toSeconds();
+        return log.mayPause()
+                && (names.size() <= 1 || Math.floorMod(interval, 2 * names.size()) == 2 * names.indexOf(node));
     }
 
     /** Asks the C library to return the memory that the JVM's compilers have freed. */

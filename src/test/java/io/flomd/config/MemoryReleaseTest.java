@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cluster.LogStatus;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryReleaseTest {
     private long processorNanos;
@@ -68,6 +70,37 @@ class MemoryReleaseTest {
         status = status(LogStatus.Role.FOLLOWER, 3, 0);
         pass(1, Duration.ZERO);
         assertThat(collections).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5, 7})
+    void followersPauseMoreThanTenSecondsApart(int voters) {
+        LogStatus log = status(LogStatus.Role.FOLLOWER, voters, 0);
+        for (int node = 0; node < voters; node++) {
+            List<Integer> own = secondsToPause(log, "n" + node);
+            assertThat(own.stream().map(second -> second % 10).distinct())
+                    .as("the phases of the timer at which the node gets a turn")
+                    .hasSize(10);
+            for (int other = 0; other < node; other++) {
+                for (int second : secondsToPause(log, "n" + other)) {
+                    assertThat(own).noneMatch(time -> Math.abs(time - second) <= 10);
+                }
+            }
+        }
+    }
+
+    @Test
+    void singleServerNeedsNoTurnAndLeaderGetsNone() {
+        assertThat(secondsToPause(status(LogStatus.Role.LEADER, 1, 0), "n0")).hasSize(300);
+        assertThat(secondsToPause(status(LogStatus.Role.LEADER, 3, 0), "n0")).isEmpty();
+    }
+
+    /** Returns the seconds of five minutes in which the node may pause. */
+    private static List<Integer> secondsToPause(LogStatus log, String node) {
+        return IntStream.range(0, 300)
+                .filter(second -> MemoryRelease.mayPause(log, node, Instant.ofEpochSecond(second)))
+                .boxed()
+                .toList();
     }
 
     private static LogStatus status(LogStatus.Role role, int voters, int silent) {
