@@ -272,9 +272,12 @@ final class Deployment implements AutoCloseable {
         return Files.isSymbolicLink(hangingDiskLink());
     }
 
-    /** Returns what the servers have logged since their last start. */
+    /** Returns what the servers have logged since their last start, without the lines that every start repeats. */
     String logs() {
-        return nodes.names().stream().map(nodes::log).collect(Collectors.joining("\n"));
+        return nodes.names().stream()
+                .flatMap(name -> nodes.log(name).lines().map(line -> name + ": " + line))
+                .filter(line -> !line.contains("StartReport") && !line.contains("is now at level"))
+                .collect(Collectors.joining("\n"));
     }
 
     @Override
