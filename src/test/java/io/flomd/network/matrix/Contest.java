@@ -88,10 +88,14 @@ record Contest(Cell cell, Client client, Job holder, Job next, Job latecomer) {
         repeatCrontabLineAfter(CRONTAB_INTERVAL);
     }
 
-    /** Tells the holder to finish, and calls the crontab line with a keep time once more. */
+    /** Tells the holder to finish, calls the crontab line with a keep time once more, and waits for the handover. */
     void finish() {
+        boolean handsOver = holder.isRunning();
         holder.finish();
         repeatCrontabLineAfter(Duration.ZERO);
+        if (handsOver) {
+            Pause.briefly(Timers.HANDOVER + Judge.SLACK_MILLIS, this::isDecided);
+        }
     }
 
     /** Cron does not repeat a line that failed, so a repetition must not make up for a job that never ran. */
@@ -102,7 +106,7 @@ record Contest(Cell cell, Client client, Job holder, Job next, Job latecomer) {
     }
 
     Set<Violation> violations(Timeline timeline) {
-        Judge judge = new Judge(promise(), cell.moment(), timeline);
+        Judge judge = new Judge(promise(), cell, timeline);
         return switch (client) {
             case CRONTAB -> judge.scheduled(holder.trace(), next.trace(), Exemptions.mayRunAgain(cell));
             case ONCE_PER -> new RunJudge(cell, timeline).judge(holder.call(), next.call(), latecomer.call());

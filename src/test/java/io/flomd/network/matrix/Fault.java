@@ -92,8 +92,8 @@ enum Fault {
         return restartsAtOnce() || this == DISK_PAUSES;
     }
 
-    /** Whether the outage may last longer than any lease, because the server has stopped in an orderly way. */
-    boolean isLongOutage() {
+    /** Whether the servers stop in an orderly way, and may stay down for longer than any lease. */
+    boolean isOrderlyDowntime() {
         return isOutage() && !isShortOutage() && this != DISK_FILLS;
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class Job {
     static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final Pattern STEP = Pattern.compile("(\\d+) (\\d+)\n");
-    private static final Pattern LOSS = Pattern.compile("lock on resource '[^']+' (is|was) lost: ");
+    private static final Pattern LOSS = Pattern.compile("lock (on resource )?\\S+ (is|was) lost: ");
 
     private final Host host;
     private final Path file;
@@ -74,12 +74,17 @@ final class Job {
         if (hasExited() && !hasStarted() && now - launchedMillis >= interval.toMillis()) {
             if (earlierAttempts++ == 0) {
                 firstOutput = process.text() + "\nlast attempt: ";
-                if (LOSS.matcher(firstOutput).find()) {
+                if (reportsLoss(firstOutput)) {
                     lostBeforeWork = OptionalLong.of(exitMillis.join());
                 }
             }
             start();
         }
+    }
+
+    /** Whether a client's output says that it had its lock and lost it. */
+    static boolean reportsLoss(String output) {
+        return LOSS.matcher(output).find();
     }
 
     /** Tells the job to finish after its next step. */

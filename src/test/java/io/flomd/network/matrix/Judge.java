@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Judges a holder and its successor only by what they wrote and how they exited. Times are in epoch milliseconds. */
-record Judge(Promise promise, Moment moment, Timeline timeline) {
+record Judge(Promise promise, Cell cell, Timeline timeline) {
     /** The time that is added to the manual's figures for a busy machine. It never excuses a forbidden overlap. */
     static final long SLACK_MILLIS = 5_000;
 
@@ -49,9 +49,12 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
         return found;
     }
 
-    /** During a handover, the successor may already hold the lock when the fault strikes, and share a holder's fate. */
+    /** During a handover, the successor may already hold the lock when its server crashes. */
     private boolean mayLoseLockHeldAt(long time) {
-        return moment.isHandover() && !promise.mustSurvive() && time < timeline.stopFrom() + SLACK_MILLIS;
+        return cell.fault() == Fault.SERVER_CRASHES
+                && cell.moment().isHandover()
+                && !promise.mustSurvive()
+                && time < timeline.stopFrom() + SLACK_MILLIS;
     }
 
     private long due(Trace holder, Trace next) {
@@ -98,7 +101,7 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
         if (promise.mustSurvive() && !holder.reportedSuccess()) {
             found.add(Violation.LOST_LOCK);
         }
-        if (moment != Moment.STARTING
+        if (cell.moment() != Moment.STARTING
                 && !survived(holder)
                 && holder.last() > timeline.stopFrom() + promise.stopMillis() + SLACK_MILLIS
                 && (overlaps || !wasStillWaiting(holder))) {
@@ -109,7 +112,7 @@ record Judge(Promise promise, Moment moment, Timeline timeline) {
 
     /** Whether the fault struck before the grant, and the holder then got a valid lock, such as from another node. */
     private boolean wasStillWaiting(Trace holder) {
-        return moment == Moment.GRANT
+        return cell.moment() == Moment.GRANT
                 && holder.ran()
                 && holder.first() > timeline.stopFrom()
                 && holder.reportedSuccess();

@@ -2,6 +2,7 @@ package io.flomd.network.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.flomd.network.ClusterNodes.Layout;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -13,10 +14,15 @@ class JudgeTest {
     private static final Promise SURVIVAL = new Promise(true, 29_000, 1_000, false);
     private static final Trace GAVE_UP = new Trace(List.of(), false, OptionalInt.of(99), 0);
     private static final Promise HANDOVER = new Promise(false, 29_000, 45_000, false);
-    private static final Judge SAFE = new Judge(HANDOVER, Moment.HOLDING, AT_ZERO);
-    private static final Judge FENCED = new Judge(new Promise(false, 5_000, 1_000, true), Moment.HOLDING, AT_ZERO);
-    private static final Judge KEEPING = new Judge(SURVIVAL, Moment.HOLDING, AT_ZERO);
+    private static final Judge SAFE = new Judge(HANDOVER, crashAt(Moment.HOLDING), AT_ZERO);
+    private static final Judge FENCED =
+            new Judge(new Promise(false, 5_000, 1_000, true), crashAt(Moment.HOLDING), AT_ZERO);
+    private static final Judge KEEPING = new Judge(SURVIVAL, crashAt(Moment.HOLDING), AT_ZERO);
     private static final Trace SKIPPED = new Trace(List.of(), false, OptionalInt.of(0), 0);
+
+    private static Cell crashAt(Moment moment) {
+        return new Cell(Layout.ONE_NODE, false, Fault.SERVER_CRASHES, moment);
+    }
 
     private static Trace lostAt(long last) {
         return new Trace(List.of(-1_000L, last), false, OptionalInt.of(99), 0);
@@ -64,7 +70,7 @@ class JudgeTest {
 
     @Test
     void acceptsEitherOrderWhenFaultStrikesBeforeGrant() {
-        Judge judge = new Judge(HANDOVER, Moment.GRANT, AT_ZERO);
+        Judge judge = new Judge(HANDOVER, crashAt(Moment.GRANT), AT_ZERO);
         assertThat(judge.queued(completed(2_000L, 60_000L), completed(10L))).isEmpty();
         assertThat(judge.queued(completed(2_000L, 60_000L), completed(60_010L))).isEmpty();
     }
@@ -87,7 +93,8 @@ class JudgeTest {
 
     @Test
     void reportsLostLeaseHoweverLongRestartTakes() {
-        Judge judge = new Judge(new Promise(true, 29_000, 30_000, false), Moment.HOLDING, new Timeline(0, 180_000, 0));
+        Judge judge = new Judge(
+                new Promise(true, 29_000, 30_000, false), crashAt(Moment.HOLDING), new Timeline(0, 180_000, 0));
         assertThat(judge.queued(lostAt(24_000), completed(210_000L))).containsExactly(Violation.LOST_LOCK);
         assertThat(judge.queued(lostAt(35_000), completed(216_000L)))
                 .containsExactly(Violation.STOPPED_LATE, Violation.RESUMED_LATE, Violation.LOST_LOCK);
@@ -113,23 +120,33 @@ class JudgeTest {
     void reportsSuccessorThatFailsUnlessFaultStruckItAsHolder() {
         Trace failed = new Trace(List.of(10L), true, OptionalInt.of(99), 0);
         assertThat(SAFE.queued(lostAt(0), failed)).containsExactly(Violation.WAITER_FAILED);
-        assertThat(new Judge(HANDOVER, Moment.RELEASE, AT_ZERO).queued(completed(-1L), failed))
+        assertThat(new Judge(HANDOVER, crashAt(Moment.RELEASE), AT_ZERO).queued(completed(-1L), failed))
                 .isEmpty();
     }
 
     @Test
     void acceptsLossBeforeFirstStepOnlyIfFaultStruckSuccessorAsHolder() {
-        Judge releasing = new Judge(HANDOVER, Moment.RELEASE, AT_ZERO);
+        Judge releasing = new Judge(HANDOVER, crashAt(Moment.RELEASE), AT_ZERO);
         Trace holder = completed(-1L);
         Trace struck = replaced(1, OptionalLong.of(100));
         assertThat(releasing.queued(holder, struck)).isEmpty();
         assertThat(List.of(
                         SAFE.queued(holder, struck),
-                        new Judge(SURVIVAL, Moment.RELEASE, AT_ZERO).queued(holder, struck),
+                        new Judge(SURVIVAL, crashAt(Moment.RELEASE), AT_ZERO).queued(holder, struck),
                         releasing.queued(holder, replaced(1, OptionalLong.empty())),
                         releasing.queued(holder, replaced(1, OptionalLong.of(5_000))),
                         releasing.queued(holder, replaced(2, OptionalLong.of(100)))))
                 .allSatisfy(found -> assertThat(found).containsExactly(Violation.WAITER_FAILED));
+    }
+
+    @Test
+    void reportsLossOfSuccessorWhoseOwnNodeIsHealthy() {
+        Cell cell = new Cell(Layout.THREE_NODES, false, Fault.LEADER_KILLED, Moment.RELEASE);
+        Judge judge = new Judge(HANDOVER, cell, AT_ZERO);
+        Trace failed = new Trace(List.of(10L), true, OptionalInt.of(99), 0);
+        assertThat(judge.queued(completed(-1L), failed)).containsExactly(Violation.WAITER_FAILED);
+        assertThat(judge.queued(completed(-1L), replaced(1, OptionalLong.of(100))))
+                .containsExactly(Violation.WAITER_FAILED);
     }
 
     @Test
@@ -139,11 +156,11 @@ class JudgeTest {
 
     @Test
     void addsTimeForAtMostTwoExtraElections() {
-        Judge once = new Judge(HANDOVER, Moment.HOLDING, new Timeline(0, 0, 1));
+        Judge once = new Judge(HANDOVER, crashAt(Moment.HOLDING), new Timeline(0, 0, 1));
         assertThat(once.queued(lostAt(10), completed(61_200L))).isEmpty();
         assertThat(once.queued(lostAt(34_001), completed(61_201L)))
                 .containsExactly(Violation.STOPPED_LATE, Violation.RESUMED_LATE);
-        Judge often = new Judge(HANDOVER, Moment.HOLDING, new Timeline(0, 0, 9));
+        Judge often = new Judge(HANDOVER, crashAt(Moment.HOLDING), new Timeline(0, 0, 9));
         assertThat(often.queued(lostAt(10), completed(72_401L))).containsExactly(Violation.RESUMED_LATE);
     }
 }

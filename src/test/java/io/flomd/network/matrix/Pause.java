@@ -19,6 +19,11 @@ final class Pause {
         poll(deadline, Duration.ofMillis(200), condition);
     }
 
+    /** Waits for at most this many milliseconds for a condition that is cheap to check and should hold very soon. */
+    static void briefly(long millis, Callable<Boolean> condition) {
+        poll(System.currentTimeMillis() + millis, Duration.ofMillis(20), condition);
+    }
+
     private static void poll(long deadline, Duration interval, Callable<Boolean> condition) {
         await().atMost(Duration.ofMinutes(10))
                 .pollInSameThread()

@@ -17,7 +17,7 @@ record RunJudge(Cell cell, Timeline timeline) {
      */
     Set<Violation> judge(Call holder, Call waiter, Call latecomer) {
         Promise promise = RunTable.promise(cell);
-        Set<Violation> found = new Judge(promise, cell.moment(), timeline).holder(holder.job(), waiter.job());
+        Set<Violation> found = new Judge(promise, cell, timeline).holder(holder.job(), waiter.job());
         List<Call> calls = List.of(holder, waiter, latecomer);
         List<Trace> runs = calls.stream().map(Call::job).filter(Trace::ran).toList();
         if (runs.size() > (Exemptions.losesTable(cell) ? 2 : 1)) {

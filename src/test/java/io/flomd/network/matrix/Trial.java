@@ -48,7 +48,7 @@ final class Trial {
         try {
             cores.admit(() -> setUp(folder));
             strikeAtRandomTime();
-            if (fault.isLongOutage()) {
+            if (fault.isOrderlyDowntime()) {
                 Pause.until(struck + Outage.downtime(fault));
                 // The servers must be back within their grace time, so they cannot wait for all other trials.
                 cores.useNext(this::endOutage);
@@ -115,7 +115,7 @@ final class Trial {
         stopFrom = struck;
         nextFrom = struck;
         lineups.forEach(Lineup::afterFault);
-        if (fault.isLongOutage()) {
+        if (fault.isOrderlyDowntime()) {
             return;
         }
         if (fault.isOutage()) {
@@ -180,13 +180,8 @@ final class Trial {
                     contest.holderDeadline(timeline(contest, 0)),
                     () -> !contest.holder().isRunning());
         }
-        // These handovers are timed, and dozens of clients run their code for the first time.
-        cores.use(() -> {
-            group.forEach(Contest::finish);
-            Pause.until(
-                    System.currentTimeMillis() + Timers.HANDOVER + Judge.SLACK_MILLIS,
-                    () -> group.stream().allMatch(Contest::isDecided));
-        });
+        // Each handover is timed. If dozens began at once, the slowest would measure the CPU time of them all.
+        cores.use(() -> group.forEach(Contest::finish));
         awaitEnd(group);
     }
 
