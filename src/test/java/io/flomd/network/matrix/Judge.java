@@ -60,7 +60,8 @@ record Judge(Promise promise, Cell cell, Timeline timeline) {
     private long due(Trace holder, Trace next) {
         long due = timeline.nextDue(promise);
         if (survived(holder) || wasStillWaiting(holder)) {
-            due = Math.max(due, holder.last() + Timers.HANDOVER);
+            // A holder that is frozen after its last step releases its lock when it resumes.
+            due = Math.max(due, Math.max(holder.last(), timeline.stopFrom()) + Timers.HANDOVER);
         }
         return next.gaveUp() ? Math.max(due, timeline.nextFrom() + RELAUNCH_MILLIS) : due;
     }

@@ -155,6 +155,17 @@ class JudgeTest {
     }
 
     @Test
+    void timesHandoverFromResumptionOnlyIfFrozenHolderKeepsItsLock() {
+        Cell cell = new Cell(Layout.ONE_NODE, false, Fault.CLIENT_FROZEN, Moment.RELEASE);
+        Timeline resumed = new Timeline(130_000, 0, 0);
+        Judge keeping = new Judge(SURVIVAL, cell, resumed);
+        assertThat(keeping.queued(completed(-1L), completed(136_000L))).isEmpty();
+        assertThat(keeping.queued(completed(-1L), completed(136_001L))).containsExactly(Violation.RESUMED_LATE);
+        assertThat(new Judge(HANDOVER, cell, resumed).queued(completed(-1L), completed(130_000L)))
+                .containsExactly(Violation.RESUMED_LATE);
+    }
+
+    @Test
     void addsTimeForAtMostTwoExtraElections() {
         Judge once = new Judge(HANDOVER, crashAt(Moment.HOLDING), new Timeline(0, 0, 1));
         assertThat(once.queued(lostAt(10), completed(61_200L))).isEmpty();

@@ -146,9 +146,10 @@ final class Trial {
         // A fault that ends here must first have outlasted the longest lease.
         awaitDecisions(frozen || site.hasHangingDisk() ? contests : others);
         int elections = site.extraElections();
-        site.resume();
         if (frozen) {
-            stopFrom = System.currentTimeMillis();
+            cores.use(this::resumeHolders);
+        } else {
+            site.resume();
         }
         finish(others);
 
@@ -161,6 +162,13 @@ final class Trial {
                 .collect(Collectors.toMap(
                         contest -> contest,
                         contest -> timeline(contest, runs.contains(contest) ? electionsOfRuns : elections)));
+    }
+
+    /** Lets the frozen holders continue, and gives them their time to stop or to release their locks. */
+    private void resumeHolders() throws IOException {
+        site.resume();
+        stopFrom = System.currentTimeMillis();
+        Pause.until(stopFrom + Timers.KILL_AFTER);
     }
 
     /** Locks are revoked one after another, so the clock of each contest starts with the request for its own lock. */
