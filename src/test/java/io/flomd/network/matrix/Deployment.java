@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,11 @@ import java.util.stream.Stream;
  */
 final class Deployment implements AutoCloseable {
     /** Linux gives each session an equal share of the CPU, so the many clients cannot starve a server. */
-    private static final String OWN_SESSION = "setsid";
+    private static final List<String> OWN_SESSION = List.of("setsid");
+
+    /** A server whose restart is timed goes before the clients, which would run on other machines. */
+    private static final List<String> PREFERRED_SESSION =
+            List.of("setsid", "sh", "-c", "echo -10 >/proc/self/autogroup; exec \"$@\"", "sh");
 
     static final String CLIENT_TOKEN = "client-token-of-the-matrix";
     private static final String OPERATOR_TOKEN = "operator-token-of-the-matrix";
@@ -67,16 +72,7 @@ final class Deployment implements AutoCloseable {
         Path servers = Files.createDirectory(folder.resolve("servers"));
         disk = fault == Fault.DISK_FILLS ? Optional.of(new SmallDisk(servers)) : Optional.empty();
         try {
-            nodes = new ClusterNodes(
-                    servers,
-                    layout,
-                    List.of(
-                            "LD_PRELOAD=" + programs.hangingDisk(),
-                            "HANGING_DISK=" + hangingDiskLink(),
-                            "SLOW_DISK=" + slowDiskLink(),
-                            OWN_SESSION),
-                    PackagedService.arguments(),
-                    SETTINGS);
+            nodes = new ClusterNodes(servers, layout, environment(programs), PackagedService.arguments(), SETTINGS);
         } catch (RuntimeException | AssertionError e) {
             disk.ifPresent(SmallDisk::close);
             throw e;
@@ -105,6 +101,15 @@ final class Deployment implements AutoCloseable {
             leader = holderNode;
             otherNodes = List.of();
         }
+    }
+
+    private List<String> environment(Programs programs) {
+        List<String> words = new ArrayList<>(List.of(
+                "LD_PRELOAD=" + programs.hangingDisk(),
+                "HANGING_DISK=" + hangingDiskLink(),
+                "SLOW_DISK=" + slowDiskLink()));
+        words.addAll(fault.restartsAtOnce() ? PREFERRED_SESSION : OWN_SESSION);
+        return words;
     }
 
     /**
