@@ -64,7 +64,10 @@ class BrokenServerIT {
             client.unlock(PlantedFaults.TRIGGER);
             assertThat(other.receive()).contains("rc=\"0\"");
             assertThat(server.isAlive()).isTrue();
-            assertThat(log()).containsOnlyOnce("failed and is no longer updated");
+            // Another thread writes the log, so the line can follow the answers.
+            Awaitility.await()
+                    .atMost(START_LIMIT)
+                    .untilAsserted(() -> assertThat(log()).containsOnlyOnce("failed and is no longer updated"));
         } finally {
             server.destroyForcibly();
         }
