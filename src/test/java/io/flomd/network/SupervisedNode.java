@@ -17,7 +17,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ final class SupervisedNode {
     private final Path folder;
     private final NodeAddress address;
     private final List<NodeAddress> members;
+    private final List<Thread> closings = new ArrayList<>();
     private FailingDisk disk;
     private @Nullable EngineNode process;
     private @Nullable IOException refusal;
@@ -129,12 +132,22 @@ final class SupervisedNode {
         Thread closing = new Thread(ended::close, "closing " + address);
         closing.setUncaughtExceptionHandler((thread, failure) -> WriteFailures.report(thread.getName(), failure));
         closing.start();
-        await("the port of " + address)
+        closings.add(closing);
+        awaitCondition("the port of " + address, this::isPortFree);
+    }
+
+    /** Waits until the killed servers have also closed their connections to other nodes, which outlive the port. */
+    void awaitDisconnection() {
+        awaitCondition("the end of " + address, () -> closings.stream().noneMatch(Thread::isAlive));
+    }
+
+    private static void awaitCondition(String name, Callable<Boolean> condition) {
+        await(name)
                 .dontCatchUncaughtExceptions()
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofMinutes(1))
-                .until(this::isPortFree);
+                .until(condition);
     }
 
     private boolean isPortFree() throws IOException {

@@ -371,5 +371,9 @@ final class WriteFailureTrial implements AutoCloseable {
         for (SupervisedNode node : nodes) {
             node.kill();
         }
+        if (phase.nodes > 1) {
+            // The next trial has the same ids and ports, so a late request would expose its disks as outdated copies.
+            nodes.forEach(SupervisedNode::awaitDisconnection);
+        }
     }
 }
