@@ -9,9 +9,13 @@ import java.util.concurrent.locks.ReentrantLock;
  * turn. A trial that is under way goes before all new ones, so that few processes are alive at a time. Thread-safe.
  */
 final class Cores {
+    /** How long the clients of a trial can occupy all cores after its fault, because they all fail over at once. */
+    private static final long REACTION_MILLIS = 15_000;
+
     private final Lock admission = new ReentrantLock(true);
     private final Lock queue = new ReentrantLock(true);
     private final Lock turn = new ReentrantLock(true);
+    private volatile long busyUntil;
 
     interface Work {
         void run() throws IOException;
@@ -25,6 +29,19 @@ final class Cores {
     /** Runs the work while no other trial starts processes. */
     void use(Work work) throws IOException {
         holding(queue, () -> useNext(work));
+    }
+
+    /** Records a fault. The reactions of its clients outlast the turn in which it struck. */
+    void onFault(long epochMillis) {
+        busyUntil = epochMillis + REACTION_MILLIS;
+    }
+
+    /** Like {@link #use}, but first waits for the reactions to the latest fault, which would delay timed work. */
+    void useTimed(Work work) throws IOException {
+        holding(queue, () -> {
+            Pause.until(busyUntil);
+            useNext(work);
+        });
     }
 
     /** Like {@link #use}, but goes before the trials that wait there. */

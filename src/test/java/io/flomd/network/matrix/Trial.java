@@ -112,6 +112,7 @@ final class Trial {
             // A full disk does no harm until a write fails.
             struck = System.currentTimeMillis();
         }
+        cores.onFault(struck);
         stopFrom = struck;
         nextFrom = struck;
         lineups.forEach(Lineup::afterFault);
@@ -147,7 +148,7 @@ final class Trial {
         awaitDecisions(frozen || site.hasHangingDisk() ? contests : others);
         int elections = site.extraElections();
         if (frozen) {
-            cores.use(this::resumeHolders);
+            cores.useTimed(this::resumeHolders);
         } else {
             site.resume();
         }
@@ -189,7 +190,7 @@ final class Trial {
                     () -> !contest.holder().isRunning());
         }
         // Each handover is timed. If dozens began at once, the slowest would measure the CPU time of them all.
-        cores.use(() -> group.forEach(Contest::finish));
+        cores.useTimed(() -> group.forEach(Contest::finish));
         awaitEnd(group);
     }
 
