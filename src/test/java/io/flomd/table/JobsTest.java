@@ -148,6 +148,18 @@ class JobsTest {
     }
 
     @Test
+    void lostRunIsDueAgainOnlyIfItsOwnHolderGivesTheAttemptBack() {
+        Caller holder = new Caller("a");
+        holder.begin(LockMode.EX);
+        apply(new LeaseCommand.End(holder.key, 0));
+        Caller other = new Caller("b");
+        other.tell(Step.CANCEL);
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.FAILED);
+        holder.tell(Step.CANCEL);
+        assertThat(other.tell(Step.CHECK)).isEqualTo(JobVerdict.DUE);
+    }
+
+    @Test
     void beginsNoAttemptWithoutTheExclusiveLock() {
         assertThat(new Caller("a").begin(LockMode.PR)).isEqualTo(JobVerdict.DUE);
         assertThat(new Caller("b").begin(LockMode.EX)).isEqualTo(JobVerdict.DUE);

@@ -52,14 +52,24 @@ record RunJudge(Cell cell, Timeline timeline) {
                     && latecomer.exitedWith(RUN_FAILED)
                     && (cell.strandsReleases() || !waiter.message().contains("lost"));
         }
-        boolean lost =
-                waiter.exitedWith(RUN_FAILED) && waiter.message().contains("lost") && latecomer.exitedWith(RUN_FAILED);
+        boolean toldOfLoss = waiter.exitedWith(RUN_FAILED) && waiter.message().contains("lost");
+        boolean lost = toldOfLoss && latecomer.exitedWith(RUN_FAILED);
         boolean forgotten = Exemptions.losesTable(cell);
         if (cell.moment().isHandover()) {
             // The fault can strike before the run has begun, or after it has been recorded.
-            return succeeded || (lost && !forgotten);
+            boolean corrected = toldOfLoss && latecomer.exitedWith(0) && canReportLate(holder);
+            return succeeded || ((lost || corrected) && !forgotten);
         }
         return (forgotten ? succeeded : lost) && (cell.fault() == Fault.CLIENT_KILLED || holder.exitedWith(LOCK_LOST));
+    }
+
+    /**
+     * Whether the holder can correct the record of a loss. It must reach a server after its lock has ended, and its job
+     * must either have finished or never have started.
+     */
+    private boolean canReportLate(Call holder) {
+        return (cell.fault() == Fault.CLIENT_FROZEN || cell.fault() == Fault.REVOCATION)
+                && (holder.job().done() || (!holder.job().ran() && holder.exitedWith(LOCK_LOST)));
     }
 
     /** Returns when the waiter must know the outcome. */

@@ -17,6 +17,10 @@ class RunJudgeTest {
         return new RunJudge(new Cell(layout, false, fault, Moment.HOLDING), new Timeline(0, 0, 0));
     }
 
+    private static RunJudge judge(Fault fault, Moment moment) {
+        return new RunJudge(new Cell(Layout.ONE_NODE, false, fault, moment), new Timeline(0, 0, 0));
+    }
+
     private static Call completed(long first, long last) {
         return new Call(new Trace(List.of(first, last), true, OptionalInt.of(0), 0), "", last);
     }
@@ -50,6 +54,31 @@ class RunJudgeTest {
                 .containsExactly(Violation.RAN_TWICE);
         assertThat(judge(Layout.IN_MEMORY, Fault.SERVER_CRASHES).judge(stopped(9_000), completed(1, 2), skipped(LATER)))
                 .isEmpty();
+    }
+
+    @Test
+    void allowsRunAfterLossOnlyIfHolderCouldGiveItsUnusedAttemptBack() {
+        Call unstarted = new Call(new Trace(List.of(), false, OptionalInt.of(RunJudge.LOCK_LOST), 0), "", 130_000);
+        Call waiter = toldOfLoss(115_000);
+        Call latecomer = completed(LATER, LATER);
+        RunJudge frozen = judge(Fault.CLIENT_FROZEN, Moment.GRANT);
+        assertThat(frozen.judge(unstarted, waiter, latecomer)).isEmpty();
+        assertThat(frozen.judge(unstarted, waiter, skipped(LATER))).containsExactly(Violation.SKIPPED_SILENTLY);
+        assertThat(frozen.judge(stopped(0), waiter, latecomer))
+                .containsExactlyInAnyOrder(Violation.RAN_TWICE, Violation.WRONG_OUTCOME);
+        assertThat(judge(Fault.CLIENT_UNPLUGGED, Moment.GRANT).judge(unstarted, waiter, latecomer))
+                .containsExactly(Violation.WRONG_OUTCOME);
+    }
+
+    @Test
+    void allowsSkipAfterLossOnlyIfHolderHasFinishedItsWork() {
+        Call waiter = toldOfLoss(115_000);
+        RunJudge frozen = judge(Fault.CLIENT_FROZEN, Moment.RELEASE);
+        assertThat(frozen.judge(completed(-1, 0), waiter, skipped(LATER))).isEmpty();
+        assertThat(frozen.judge(completed(-1, 0), waiter, completed(LATER, LATER)))
+                .containsExactly(Violation.RAN_TWICE);
+        assertThat(frozen.judge(stopped(0), waiter, skipped(LATER)))
+                .containsExactlyInAnyOrder(Violation.FALSE_SUCCESS, Violation.WRONG_OUTCOME);
     }
 
     @Test
