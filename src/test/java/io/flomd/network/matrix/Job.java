@@ -106,6 +106,10 @@ final class Job {
         process.process().toHandle().destroyForcibly();
     }
 
+    long pid() {
+        return process.process().pid();
+    }
+
     boolean hasStarted() {
         return file.toFile().length() > 0;
     }

@@ -103,6 +103,9 @@ final class Trial {
     /** Causes the fault, and keeps the cores for a server that must be back soon and for immediate handovers. */
     private void strike() throws IOException {
         site.markTerm();
+        if (fault == Fault.CLIENT_KILLED) {
+            awaitGapBetweenHeartbeats();
+        }
         lineups.forEach(Lineup::requireIntact);
         lineups.forEach(Lineup::beforeFault);
         Pause.until(System.currentTimeMillis() + random.nextInt(HANDOVER_WINDOW_MILLIS));
@@ -123,6 +126,16 @@ final class Trial {
             endOutage();
         }
         awaitDecisions(contests.stream().filter(Contest::isHandedOverAtOnce).toList());
+    }
+
+    /** Crash detection promises nothing for a process that dies with an unread heartbeat or during a renewal. */
+    private void awaitGapBetweenHeartbeats() {
+        Heartbeats.awaitGap(
+                site.holderHost,
+                contests.stream()
+                        .filter(contest -> contest.client().attachesLease() && contest.isHandedOverAtOnce())
+                        .map(contest -> contest.holder().pid())
+                        .toList());
     }
 
     private void endOutage() throws IOException {
