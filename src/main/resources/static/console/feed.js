@@ -156,8 +156,9 @@ export function feed() {
     if (!isHeld) shown = events.filter((event) => !isBusy || matters(event)).slice(0, SHOWN);
     changed();
   };
-  const forget = onEvent((event) => {
-    if (event.kind !== 'stats') timer ||= setTimeout(show, STEP_MILLIS);
+  // Statistics update the list too, because they start and end a busy period.
+  const forget = onEvent(() => {
+    timer ||= setTimeout(show, STEP_MILLIS);
   });
   /** @param {boolean} value */
   const hold = (value) => () => {

@@ -178,6 +178,36 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
+    void showsUncontendedLocksAgainWhenServerIsNoLongerBusy() {
+        Page page = browser().open();
+        // A routed response would end, and the reconnection would update the list. This stream stays open.
+        // Its events are dated ahead, so that they count as recent on a slow machine too.
+        page.addInitScript("""
+                const fetchFromServer = window.fetch;
+                const events = new ReadableStream({start(stream) {
+                  let id = 0;
+                  window.send = (kind, resource) => stream.enqueue(new TextEncoder().encode(
+                      `event: ${kind}\\nid: ${++id}\\ndata: ${JSON.stringify({at: new Date(Date.now() + 60000), resource})}\\n\\n`));
+                }});
+                window.fetch = async (url, options) =>
+                    String(url).endsWith('/events') ? new Response(events) : fetchFromServer(url, options);
+                """);
+        page.navigate(service().page(""));
+        Locator feed = page.getByLabel("Recent events");
+        assertThat(feed).containsText("No events yet");
+
+        page.evaluate(
+                "for (let i = 0; i < 10; i++) send('granted', '/free'); send('waiting', '/taken'); send('stats')");
+        assertThat(feed).containsText("/taken");
+        assertThat(feed).containsText("only contended locks");
+        assertThat(feed).not().containsText("/free");
+
+        page.evaluate("send('stats')");
+        assertThat(feed).not().containsText("only contended locks");
+        assertThat(feed).containsText("/free");
+    }
+
+    @Test
     void showsHowManyEventsAreMissingFromListOfRecentEvents() {
         Page page = browser().open();
         page.route(
