@@ -2,7 +2,7 @@ package io.flomd.network.matrix;
 
 /** What the holders are doing when the fault strikes. */
 enum Moment {
-    /** The jobs are running. The fault strikes anywhere in a heartbeat interval. */
+    /** The jobs are running. The fault strikes at a random time, unless it must avoid the {@link Heartbeats}. */
     HOLDING,
     /** The previous holder has been told to finish. The crontab line never waits, so its job is already running. */
     GRANT,
