@@ -98,9 +98,16 @@ const matters = (event) => Boolean(event.waitedMillis || event.cause) || !['gran
  */
 export const eventList = (all) => html`<ol class="events">${repeat(all, (event) => `${event.id} ${event.at}`, eventRow)}</ol>`;
 
+/**
+ * Describes a gap in the stream. A server that has restarted cannot count the events before its start.
+ *
+ * @param {Told} gap
+ */
+const gapText = ({ missed, more }) => (missed ? `${count(missed)}${more ? ' or more' : ''} earlier events are not shown` : 'Some earlier events may be missing');
+
 /** @param {Told} event */
 function eventRow(event) {
-  if (event.missed) return html`<li class="quiet gap">${count(event.missed)}${event.more ? ' or more' : ''} earlier events are not shown</li>`;
+  if (event.missed !== undefined) return html`<li class="quiet gap">${gapText(event)}</li>`;
   const [word, colour] = verb(event);
   const name = event.requested ?? event.resource;
   return html`<li>
@@ -170,7 +177,7 @@ export function feed() {
   return {
     render: () => html`<section aria-label="Recent events" @pointerenter=${hold(true)} @pointerleave=${hold(false)} @focusin=${hold(true)} @focusout=${hold(false)}>
       <header><h2>Recent events</h2><span class="quiet">${!isLive ? 'connecting …' : isHeld ? 'paused' : isBusy ? 'live, only contended locks' : 'live'}</span></header>
-      ${shown.length ? eventList(shown) : html`<p class="quiet none">${isLive ? 'No events yet.' : 'Waiting for the server …'}</p>`}</section>`,
+      ${shown.length ? eventList(shown) : html`<p class="quiet none">${!isLive ? 'Waiting for the server …' : isBusy ? 'No contended locks.' : 'No events yet.'}</p>`}</section>`,
     stop() {
       clearTimeout(timer);
       forget();

@@ -179,32 +179,51 @@ class OutageIT extends ConsoleFixture {
 
     @Test
     void showsUncontendedLocksAgainWhenServerIsNoLongerBusy() {
+        Page page = openWithScriptedEvents();
+        Locator feed = page.getByLabel("Recent events");
+
+        page.evaluate("for (let i = 0; i < 10; i++) send('granted', {resource: '/free'}); send('stats')");
+        assertThat(feed).containsText("No contended locks");
+        page.evaluate("send('waiting', {resource: '/taken'})");
+        assertThat(feed).containsText("/taken");
+        assertThat(feed).not().containsText("/free");
+
+        page.evaluate("send('stats')");
+        assertThat(feed).containsText("/free");
+    }
+
+    @Test
+    void showsNewEventsAfterServerRestarts() {
+        Page page = openWithScriptedEvents();
+        Locator feed = page.getByLabel("Recent events");
+
+        page.evaluate("send('gap', {missed: 0, more: true}); send('granted', {resource: '/restarted'})");
+        assertThat(feed).containsText("/restarted");
+        assertThat(feed).containsText("Some earlier events may be missing");
+    }
+
+    /**
+     * Opens the overview with an event stream that the test fills by evaluating {@code send(kind, fields)}. Unlike a
+     * routed response, the stream stays open, so no reconnection updates the page. The events are dated ahead, so that
+     * they count as recent on a slow machine too.
+     */
+    private static Page openWithScriptedEvents() {
         Page page = browser().open();
-        // A routed response would end, and the reconnection would update the list. This stream stays open.
-        // Its events are dated ahead, so that they count as recent on a slow machine too.
         page.addInitScript("""
                 const fetchFromServer = window.fetch;
                 const events = new ReadableStream({start(stream) {
                   let id = 0;
-                  window.send = (kind, resource) => stream.enqueue(new TextEncoder().encode(
-                      `event: ${kind}\\nid: ${++id}\\ndata: ${JSON.stringify({at: new Date(Date.now() + 60000), resource})}\\n\\n`));
+                  window.send = (kind, fields) => {
+                    const data = JSON.stringify({at: new Date(Date.now() + 60000), ...fields});
+                    stream.enqueue(new TextEncoder().encode(`event: ${kind}\\nid: ${++id}\\ndata: ${data}\\n\\n`));
+                  };
                 }});
                 window.fetch = async (url, options) =>
                     String(url).endsWith('/events') ? new Response(events) : fetchFromServer(url, options);
                 """);
         page.navigate(service().page(""));
-        Locator feed = page.getByLabel("Recent events");
-        assertThat(feed).containsText("No events yet");
-
-        page.evaluate(
-                "for (let i = 0; i < 10; i++) send('granted', '/free'); send('waiting', '/taken'); send('stats')");
-        assertThat(feed).containsText("/taken");
-        assertThat(feed).containsText("only contended locks");
-        assertThat(feed).not().containsText("/free");
-
-        page.evaluate("send('stats')");
-        assertThat(feed).not().containsText("only contended locks");
-        assertThat(feed).containsText("/free");
+        assertThat(page.getByLabel("Recent events")).containsText("No events yet");
+        return page;
     }
 
     @Test
