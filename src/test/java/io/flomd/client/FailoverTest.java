@@ -113,6 +113,31 @@ class FailoverTest {
     }
 
     @Test
+    void shortWaitTimesOutWhenOneNodeIsStoppingAndConnectingToTheOtherIsSlow() {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        ClientObserver delay = new ClientObserver() {
+            @Override
+            public void onConnecting(String server) {
+                if (server.endsWith(":" + secondPlace.port())) {
+                    end.join();
+                }
+            }
+        };
+        try (ScriptedServer stopping = new ScriptedServer(new Close());
+                FlomClient client = new FlomClient(
+                        ClientSettings.of(
+                                ServerAddress.tcp("127.0.0.1:" + stopping.port() + ",127.0.0.1", secondPlace.port())),
+                        delay)) {
+            assertThatThrownBy(() -> client.acquire(REQUEST.waitingAtMost(Duration.ofMillis(900))))
+                    .isInstanceOfSatisfying(
+                            LockNotAcquiredException.class,
+                            e -> assertThat(e.reason()).isEqualTo(Reason.TIMEOUT));
+        } finally {
+            end.complete(null);
+        }
+    }
+
+    @Test
     void staysOnNewNodeAfterFailoverEvenIfOldNodeRecovers() throws Exception {
         firstPlace.freeze();
         try (FlomClient client = new FlomClient(settings()

@@ -137,6 +137,8 @@ final class LockWorkload {
             longestOverrunMillis.accumulateAndGet(overrun, Math::max);
             late.incrementAndGet();
             return null;
+        } catch (FlomException e) {
+            throw new AssertionError("a request with a timeout of " + limitMillis + " ms failed: " + e, e);
         }
     }
 

@@ -265,8 +265,12 @@ public final class Failover {
 
         /** Handles the failure to connect to any of the remaining addresses. */
         public Round onUnreachable(FlomException why) {
+            // A server whose connection is still pending may only be slow, like one that has not answered.
+            boolean isSlow = FailureKind.of(why) == FailureKind.SILENT;
+            FlomException known =
+                    failure == null || (isSlow && FailureKind.of(failure).isOutage()) ? why : failure;
             // A connection request that was lost during an outage can time out after its end.
-            return endRound(failure == null ? why : failure, !skipped.isEmpty(), hasRecoveredSince(beforeAttempt));
+            return endRound(known, !skipped.isEmpty(), hasRecoveredSince(beforeAttempt));
         }
 
         /** Returns a round that has failed although its server works, and is therefore no outage. */

@@ -88,6 +88,13 @@ class FailoverDecisionsTest {
                         e -> assertThat(e.reason()).isEqualTo(LockNotAcquiredException.Reason.TIMEOUT));
     }
 
+    @ParameterizedTest
+    @CsvSource({"closed, silent, silent", "closed, gone, closed", "silent, gone, silent", "refused, silent, refused"})
+    void roundThatCannotConnectToTheNextNodeReportsTheMostTellingFailure(String first, String next, String reported) {
+        assertThat(search.onFailure("a", 2, failures.get(first))).isNull();
+        assertThat(search.onUnreachable(failures.get(next)).failure()).isSameAs(failures.get(reported));
+    }
+
     @Test
     void attemptThatBeganBeforeTheServerReturnedNeitherBeginsAnOutageNorEndsACall() {
         failover.onShutdown(() -> false);
