@@ -30,6 +30,7 @@ class ScheduledJobsIT {
     private static final int PERIODS = Boolean.getBoolean("full") ? 200 : 8;
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final int FAULT_PERIODS = 8;
+    private static final Duration MIN_FAULT = PERIOD.multipliedBy(2);
     private static final int MINUTES = Integer.getInteger("minutes", 2);
     private static final int BUSY = 98;
 
@@ -38,6 +39,8 @@ class ScheduledJobsIT {
 
     /** Like the 40 minutes of the manual's line, this wait outlasts the replacement of a leader. */
     private static final String KEEP_IF = " --keep-if=success -o " + Timers.LEADER_REPLACED + "ms";
+
+    private static final List<String> FORMS = List.of("", KEEP_IF);
 
     /** A job of one second, which writes its steps as {@link Job} describes. */
     private static final String JOB = "exec >>$0; date '+%s%3N 0'; sleep 1; date '+%s%3N 0'; echo done";
@@ -48,7 +51,21 @@ class ScheduledJobsIT {
     private final Random random = new Random(seed);
 
     /** The calls of all hosts in one period. */
-    private record Period(String lock, boolean repeatsFailures, List<Job> calls) {}
+    private record Period(String lock, boolean repeatsFailures, List<Job> calls) {
+        boolean hasOutcome() {
+            return calls.stream().anyMatch(call -> call.trace().done())
+                    || calls.stream().allMatch(Job::hasExited);
+        }
+    }
+
+    /** The action that ends a fault, and its time in epoch milliseconds. */
+    private record Repair(Runnable action, long time) {
+        static final Repair NONE = new Repair(() -> {}, Long.MAX_VALUE);
+
+        boolean isDue() {
+            return System.currentTimeMillis() >= time;
+        }
+    }
 
     @BeforeAll
     static void compilePrograms(@TempDir Path folder) throws IOException {
@@ -95,23 +112,43 @@ class ScheduledJobsIT {
             probe.awaitGrant();
             List<Host> hosts = List.of(site.holderHost, site.successorHost, site.nodes.addHost("third", "10.77.0.23"));
             List<Period> periods = new ArrayList<>();
-            Runnable repair = () -> {};
+            Repair repair = Repair.NONE;
             for (int period = 0; period < PERIODS; period++) {
                 long end = System.currentTimeMillis() + PERIOD.toMillis();
-                for (String form : List.of("", KEEP_IF)) {
+                List<Period> previous =
+                        List.copyOf(periods.subList(Math.max(0, periods.size() - FORMS.size()), periods.size()));
+                for (String form : FORMS) {
                     periods.add(start(site, hosts, folder.resolve("job" + periods.size()), form));
                 }
                 if (period % FAULT_PERIODS == 1) {
                     Pause.until(end - random.nextLong(PERIOD.toMillis()));
-                    repair = strike(site.nodes, hosts);
-                } else if (period % FAULT_PERIODS == FAULT_PERIODS / 2) {
-                    repair.run();
+                    Runnable action = strike(site.nodes, hosts);
+                    repair = new Repair(action, Math.max(end, System.currentTimeMillis()) + MIN_FAULT.toMillis());
                 }
+                repair = awaitOutcome(previous, repair);
                 Pause.until(end);
             }
             periods.forEach(period -> period.calls.forEach(ScheduledJobsIT::awaitEnd));
-            judge(periods, new PeriodJudge(probe.awaitGrant()));
+            judge(periods, new PeriodJudge(probe.awaitGrant()), site);
         }
+    }
+
+    /**
+     * Waits for the outcome of these periods, so that a slow machine gets fewer calls per second. At a fixed rate, the
+     * clients would pile up until the nodes lost their leases. The wait does not prolong the fault.
+     *
+     * @return the repair that is still to come
+     */
+    private static Repair awaitOutcome(List<Period> periods, Repair repair) {
+        await("the outcome of a period")
+                .atMost(Job.START_LIMIT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> repair.isDue() || periods.stream().allMatch(Period::hasOutcome));
+        if (!repair.isDue()) {
+            return repair;
+        }
+        repair.action.run();
+        return awaitOutcome(periods, Repair.NONE);
     }
 
     private static Call awaitEnd(Job job) {
@@ -152,7 +189,7 @@ class ScheduledJobsIT {
         return () -> nodes.reconnect(host);
     }
 
-    private void judge(List<Period> periods, PeriodJudge judge) {
+    private void judge(List<Period> periods, PeriodJudge judge, Deployment site) {
         Map<Integer, Integer> periodsByRuns = new TreeMap<>();
         SoftAssertions softly = new SoftAssertions();
         for (Period period : periods) {
@@ -168,6 +205,9 @@ class ScheduledJobsIT {
                     .isEmpty();
         }
         System.out.printf("-Dseed=%d: periods by their number of successful runs: %s%n", seed, periodsByRuns);
+        if (!softly.errorsCollected().isEmpty() || periodsByRuns.containsKey(0)) {
+            System.out.printf("The probe got locks at %s.%n%s%n", judge.grants(), site.logs());
+        }
         softly.assertAll();
         assertThat(periodsByRuns).containsKey(1);
     }
