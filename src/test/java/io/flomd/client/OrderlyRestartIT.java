@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.FlomApplication;
 import io.flomd.cli.CommandRun;
+import io.flomd.cluster.ReplicatedEngine;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockEngine;
 import io.flomd.network.Jvm;
@@ -83,6 +84,8 @@ class OrderlyRestartIT {
 
     private void start(String data) {
         server = SpringApplication.run(FlomApplication.class, arguments(data).toArray(String[]::new));
+        // A restarted server reaches the newest table level before it has replayed the rest of its log.
+        await().atMost(LIMIT).until(((ReplicatedEngine) engine())::acceptsClients);
         await().atMost(LIMIT).until(() -> engine().query(LockTable::level) == LockTable.NEWEST_LEVEL);
     }
 
