@@ -62,6 +62,7 @@ class Release:
         subprocess.run(("tar", "x"), input=sources, cwd=self.folder, check=True)
         self._adopt_version()
         self._replace_libraries()
+        self._replace_port_choice()
         for test in hanging:
             self._shorten_timeout(test)
 
@@ -71,6 +72,13 @@ class Release:
         (source,) = self.folder.glob(f"src/test/java/**/{name}.java")
         head = f"void {method}("
         source.write_text(source.read_text().replace(head, f"@org.junit.jupiter.api.Timeout({HANG_SECONDS}) {head}"))
+
+    def _replace_port_choice(self) -> None:
+        """Before 1.2.0, the scenarios gave a server an ephemeral port, which a mock could take while it started."""
+        tests = self.folder / "src/clients/tests"
+        shutil.copy(CLIENTS / "tests/service.py", tests / "current_service.py")
+        with (tests / "service.py").open("a") as service:
+            service.write("from current_service import free_ports\n")
 
     def _adopt_version(self) -> None:
         old, new = (
