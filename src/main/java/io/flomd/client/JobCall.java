@@ -157,11 +157,22 @@ public final class JobCall {
         return lacksRetryDelay && state.startsWith("attempt ");
     }
 
-    /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
+    /**
+     * Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. A lock that is lost
+     * before the attempt begins is acquired once more, because the run is still due.
+     */
     public @Nullable HeldLock acquire() throws InterruptedException {
         HeldLock lock = attempt();
-        while (lock == null && verdict == JobVerdict.FAILED) {
-            awaitRetry();
+        boolean hasLostLock = false;
+        while (lock == null && verdict != JobVerdict.SUCCEEDED) {
+            if (verdict == JobVerdict.FAILED) {
+                awaitRetry();
+            } else if (hasLostLock) {
+                // The cause may be permanent, such as a hold time that is too short.
+                throw lostBeforeStart();
+            } else {
+                hasLostLock = true;
+            }
             lock = attempt();
         }
         return lock;
@@ -176,12 +187,12 @@ public final class JobCall {
         }
     }
 
-    /** Returns null if the run has succeeded, or may not be repeated yet. */
+    /** Returns null if the run has succeeded or may not be repeated yet, or if the server no longer had the lock. */
     private @Nullable HeldLock attempt() throws InterruptedException {
         HeldLock lock = isDue() ? lock() : null;
         boolean hasBegun = false;
         try {
-            hasBegun = lock != null && begin();
+            hasBegun = lock != null && tryBegin();
             if (hasBegun && lock != null && lock.loss() != null) {
                 cancel();
                 lock.requireHeld();
@@ -275,19 +286,28 @@ public final class JobCall {
      * Begins an attempt while the client holds the lock. Returns false if the run is no longer {@linkplain #isDue due}.
      */
     public boolean begin() throws InterruptedException {
+        boolean hasBegun = tryBegin();
+        if (!hasBegun && !hasOutcome(verdict)) {
+            throw lostBeforeStart();
+        }
+        return hasBegun;
+    }
+
+    private boolean tryBegin() throws InterruptedException {
         // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
         return switch (ask(Step.BEGIN, Long.MAX_VALUE)) {
             case STARTED -> {
                 addWarning(isUndelayedRetry() ? NOT_DELAYED : null);
                 yield true;
             }
-            case SUCCEEDED, FAILED -> false;
             case RUNNING -> throw busy();
-            default ->
-                throw new FlomException(
-                        ReturnCode.LOCK_CANT_LOCK,
-                        subject() + "the lock was lost before the job could start; " + state);
+            default -> false;
         };
+    }
+
+    private FlomException lostBeforeStart() {
+        return new FlomException(
+                ReturnCode.LOCK_CANT_LOCK, subject() + "the lock was lost before the job could start; " + state);
     }
 
     /**

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,11 +71,15 @@ class JobCallTest {
     }
 
     private FlomClient client(long afterMidnightMillis, int port) {
+        return client(afterMidnightMillis, port, ClientObserver.NONE);
+    }
+
+    private FlomClient client(long afterMidnightMillis, int port, ClientObserver observer) {
         FlomClient client = new FlomClient(
                 ClientSettings.builder(ServerAddress.tcp("127.0.0.1", port))
                         .lease(LIMIT)
                         .build(),
-                ClientObserver.NONE,
+                observer,
                 () -> MIDNIGHT + afterMidnightMillis);
         clients.add(client);
         return client;
@@ -119,6 +126,48 @@ class JobCallTest {
             assertThat(waiter).succeedsWithin(LIMIT).isEqualTo(true);
         }
         assertThat(runs).hasValue(retries);
+    }
+
+    private static boolean beginsAttempt(String message) {
+        Matcher name = Pattern.compile("<resource name=\"([^\"]*)\"").matcher(message);
+        return name.find()
+                && new String(Base64.getDecoder().decode(name.group(1)), StandardCharsets.UTF_8)
+                        .contains(JobMessage.Step.BEGIN.name());
+    }
+
+    /** Returns a client that loses its lock, or its whole lease, just before each of its first attempts begins. */
+    private FlomClient clientThatLosesItsLock(int times, boolean withLease) {
+        AtomicInteger losses = new AtomicInteger();
+        return client(0, server.address().getPort(), new ClientObserver() {
+            @Override
+            public void onSent(String message) {
+                if (beginsAttempt(message) && losses.getAndIncrement() < times) {
+                    var holder = server.view().resources().get(0).holders().get(0);
+                    if (withLease) {
+                        server.engine.revoke(holder.session(), "test");
+                    } else {
+                        server.engine.revoke(holder.session(), holder.name(), holder.request(), "test");
+                    }
+                }
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lockThatIsLostBeforeTheAttemptBeginsIsAcquiredAgain(boolean withLease) throws Exception {
+        assertThat(run(clientThatLosesItsLock(1, withLease), DAILY)).isTrue();
+        assertThat(told(JobMessage.Step.BEGIN)).isEqualTo(2);
+        assertThat(run(client(0), DAILY)).isFalse();
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void secondLossBeforeTheAttemptBeginsFailsTheCallAndLeavesTheRunDue() throws Exception {
+        assertThatThrownBy(() -> run(clientThatLosesItsLock(2, false), DAILY))
+                .hasMessageContaining("the lock was lost before the job could start");
+        assertThat(runs).hasValue(0);
+        assertThat(run(client(0), DAILY)).isTrue();
     }
 
     /** Returns a caller that has queued behind an attempt, and waits for the time after its failure. */
