@@ -19,13 +19,15 @@ import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.ReturnCode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +57,13 @@ public final class JobCall {
     private final LockRequest request;
     private final Consumer<FlomException> onOutage;
     private final JobCaller caller;
-    private final JobMessage first;
+    private final Supplier<JobMessage> newCaller;
     private final long startNanos = System.nanoTime();
     private final long waitMillis;
-    private final List<String> warnings = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
+
+    /** Identifies the run and the caller. The server allows each caller one attempt. */
+    private JobMessage first;
 
     /** The lease under which the last question was asked. A report must name it even after it is lost. */
     private String secret;
@@ -73,6 +78,7 @@ public final class JobCall {
     private long lateReportUntilMillis;
 
     private boolean lacksRetryDelay;
+    private boolean hasStartedOver;
     private JobVerdict verdict = JobVerdict.DUE;
     private long retryInMillis;
     private @Nullable String holder;
@@ -107,7 +113,9 @@ public final class JobCall {
         this.secret = lease.newSecret();
         this.request = request;
         this.onOutage = onOutage.andThen(outage -> allowForLateReport());
-        this.first = once.firstMessage(request.resource(), UUID.randomUUID().getLeastSignificantBits(), nowMillis);
+        this.newCaller =
+                () -> once.firstMessage(request.resource(), UUID.randomUUID().getLeastSignificantBits(), nowMillis);
+        this.first = newCaller.get();
         this.caller = caller;
         this.details = once.details(caller.program(), nowMillis);
         this.waitMillis = Math.min(
@@ -157,21 +165,12 @@ public final class JobCall {
         return lacksRetryDelay && state.startsWith("attempt ");
     }
 
-    /**
-     * Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. A lock that is lost
-     * before the attempt begins is acquired once more, because the run is still due.
-     */
+    /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
     public @Nullable HeldLock acquire() throws InterruptedException {
         HeldLock lock = attempt();
-        boolean hasLostLock = false;
         while (lock == null && verdict != JobVerdict.SUCCEEDED) {
             if (verdict == JobVerdict.FAILED) {
                 awaitRetry();
-            } else if (hasLostLock) {
-                // The cause may be permanent, such as a hold time that is too short.
-                throw lostBeforeStart();
-            } else {
-                hasLostLock = true;
             }
             lock = attempt();
         }
@@ -187,22 +186,46 @@ public final class JobCall {
         }
     }
 
-    /** Returns null if the run has succeeded or may not be repeated yet, or if the server no longer had the lock. */
+    /** Returns null if the run has succeeded or may not be repeated yet, or if the lock must be acquired again. */
     private @Nullable HeldLock attempt() throws InterruptedException {
         HeldLock lock = isDue() ? lock() : null;
         boolean hasBegun = false;
         try {
-            hasBegun = lock != null && tryBegin();
-            if (hasBegun && lock != null && lock.loss() != null) {
-                cancel();
-                lock.requireHeld();
-            }
+            hasBegun = lock != null && beginUnder(lock);
         } finally {
             if (lock != null && !hasBegun) {
                 releaseUnused(lock);
             }
         }
         return hasBegun ? lock : null;
+    }
+
+    private boolean beginUnder(HeldLock lock) throws InterruptedException {
+        if (tryBegin()) {
+            if (lock.loss() == null) {
+                return true;
+            }
+            cancel();
+            if (!startOver()) {
+                lock.requireHeld();
+            }
+        } else if (!hasOutcome(verdict) && !startOver()) {
+            throw whyNotBegun();
+        }
+        return false;
+    }
+
+    /**
+     * Lets a call that has lost its lock before any work continue as a new caller. Returns false if its time is up, or
+     * after a second loss, whose cause may be permanent.
+     */
+    private boolean startOver() {
+        if (hasStartedOver || elapsedMillis() >= waitMillis) {
+            return false;
+        }
+        hasStartedOver = true;
+        first = newCaller.get();
+        return true;
     }
 
     private static void releaseUnused(HeldLock lock) {
@@ -288,26 +311,24 @@ public final class JobCall {
     public boolean begin() throws InterruptedException {
         boolean hasBegun = tryBegin();
         if (!hasBegun && !hasOutcome(verdict)) {
-            throw lostBeforeStart();
+            throw whyNotBegun();
         }
         return hasBegun;
     }
 
     private boolean tryBegin() throws InterruptedException {
         // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
-        return switch (ask(Step.BEGIN, Long.MAX_VALUE)) {
-            case STARTED -> {
-                addWarning(isUndelayedRetry() ? NOT_DELAYED : null);
-                yield true;
-            }
-            case RUNNING -> throw busy();
-            default -> false;
-        };
+        boolean hasBegun = ask(Step.BEGIN, Long.MAX_VALUE) == JobVerdict.STARTED;
+        addWarning(hasBegun && isUndelayedRetry() ? NOT_DELAYED : null);
+        return hasBegun;
     }
 
-    private FlomException lostBeforeStart() {
-        return new FlomException(
-                ReturnCode.LOCK_CANT_LOCK, subject() + "the lock was lost before the job could start; " + state);
+    private FlomException whyNotBegun() {
+        return verdict == JobVerdict.RUNNING
+                ? busy()
+                : new FlomException(
+                        ReturnCode.LOCK_CANT_LOCK,
+                        subject() + "the lock was lost before the job could start; " + state);
     }
 
     /**

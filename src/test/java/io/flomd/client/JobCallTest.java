@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.access.AccessRules;
 import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobVerdict;
 import io.flomd.server.TestServer;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;
@@ -13,6 +14,7 @@ import io.flomd.table.model.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.TcpRelay;
+import io.flomd.wire.FlomMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -135,28 +137,84 @@ class JobCallTest {
                         .contains(JobMessage.Step.BEGIN.name());
     }
 
-    /** Returns a client that loses its lock, or its whole lease, just before each of its first attempts begins. */
-    private FlomClient clientThatLosesItsLock(int times, boolean withLease) {
-        AtomicInteger losses = new AtomicInteger();
+    /** Returns a client that causes an event between its grant and its attempt, the given number of times. */
+    private FlomClient beforeAttempt(int times, Runnable event) {
+        AtomicInteger events = new AtomicInteger();
         return client(0, server.address().getPort(), new ClientObserver() {
             @Override
             public void onSent(String message) {
-                if (beginsAttempt(message) && losses.getAndIncrement() < times) {
-                    var holder = server.view().resources().get(0).holders().get(0);
-                    if (withLease) {
-                        server.engine.revoke(holder.session(), "test");
-                    } else {
-                        server.engine.revoke(holder.session(), holder.name(), holder.request(), "test");
-                    }
+                if (beginsAttempt(message) && events.getAndIncrement() < times) {
+                    event.run();
                 }
             }
         });
     }
 
+    private void revoke(boolean withLease) {
+        var holder = server.view().resources().get(0).holders().get(0);
+        if (withLease) {
+            server.engine.revoke(holder.session(), "test");
+        } else {
+            server.engine.revoke(holder.session(), holder.name(), holder.request(), "test");
+        }
+    }
+
+    @Test
+    void callerThatHasLostItsLockToAnotherAttemptWaitsForItsOutcome() throws Exception {
+        JobCall other = new JobCall(client(0), JOB, DAILY, outage -> {});
+        CompletableFuture<HeldLock> lock = new CompletableFuture<>();
+        FlomClient client = beforeAttempt(1, () -> {
+            revoke(false);
+            assertThat(threads.submit(() -> lock.complete(other.acquire()))).succeedsWithin(LIMIT);
+        });
+        Future<Boolean> call = threads.submit(() -> run(client, DAILY));
+        assertThat(lock).succeedsWithin(LIMIT);
+        await().atMost(LIMIT).until(() -> server.engine.query(table -> table.isAwaited(JOB.resource())));
+        other.end(0);
+        lock.join().release();
+        assertThat(call).succeedsWithin(LIMIT).isEqualTo(false);
+    }
+
+    @Test
+    void callerWhoseTimeIsUpDoesNotAcquireALostLockAgain() {
+        Duration wait = Duration.ofSeconds(5);
+        FlomClient client = beforeAttempt(1, () -> {
+            revoke(false);
+            long lost = System.nanoTime();
+            await().atMost(LIMIT).until(() -> System.nanoTime() - lost > wait.toNanos());
+        });
+        assertThatThrownBy(() -> client.runOnce(JOB.waitingAtMost(wait), DAILY, lock -> runs.incrementAndGet()))
+                .hasMessageContaining("the lock was lost before the job could start");
+        assertThat(runs).hasValue(0);
+    }
+
+    @Test
+    void attemptThatIsConfirmedAfterTheLossOfItsLockIsGivenBackAndBegunAgain() throws Exception {
+        AtomicInteger confirmations = new AtomicInteger();
+        FlomClient client = client(0, server.address().getPort(), new ClientObserver() {
+            @Override
+            public void onReceived(Object message) {
+                if (message instanceof FlomMessage.LockAnswer answer
+                        && answer.lease() != null
+                        && JobVerdict.of(answer.lease().state()) == JobVerdict.STARTED
+                        && confirmations.getAndIncrement() == 0) {
+                    // A client no longer retains a lock once it has learned of the loss.
+                    int retained = clients.get(0).retainedCount();
+                    revoke(false);
+                    await().atMost(LIMIT).until(() -> clients.get(0).retainedCount() < retained);
+                }
+            }
+        });
+        assertThat(run(client, DAILY)).isTrue();
+        assertThat(told(JobMessage.Step.CANCEL)).isEqualTo(1);
+        assertThat(run(client(0), DAILY)).isFalse();
+        assertThat(runs).hasValue(1);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void lockThatIsLostBeforeTheAttemptBeginsIsAcquiredAgain(boolean withLease) throws Exception {
-        assertThat(run(clientThatLosesItsLock(1, withLease), DAILY)).isTrue();
+        assertThat(run(beforeAttempt(1, () -> revoke(withLease)), DAILY)).isTrue();
         assertThat(told(JobMessage.Step.BEGIN)).isEqualTo(2);
         assertThat(run(client(0), DAILY)).isFalse();
         assertThat(runs).hasValue(1);
@@ -164,7 +222,7 @@ class JobCallTest {
 
     @Test
     void secondLossBeforeTheAttemptBeginsFailsTheCallAndLeavesTheRunDue() throws Exception {
-        assertThatThrownBy(() -> run(clientThatLosesItsLock(2, false), DAILY))
+        assertThatThrownBy(() -> run(beforeAttempt(2, () -> revoke(false)), DAILY))
                 .hasMessageContaining("the lock was lost before the job could start");
         assertThat(runs).hasValue(0);
         assertThat(run(client(0), DAILY)).isTrue();
