@@ -88,19 +88,28 @@ final class Trial {
                 throw new IllegalStateException("The cluster keeps changing its leader.");
             }
             site.restoreLeader();
-            if (plan.has(Moment.STARTING) && !fault.isOutage()) {
+            if (hasTimedStarts()) {
                 site.awaitIdle();
+                cores.useTimed(this::strikeUnderPlannedLeader);
+            } else {
+                cores.use(this::strikeUnderPlannedLeader);
             }
-            cores.use(() -> {
-                // The cluster may have held an election while this trial waited for its turn.
-                if (site.hasPlannedLeader()) {
-                    strike();
-                }
-            });
         }
     }
 
-    /** Causes the fault, and keeps the cores for a server that must be back soon and for immediate handovers. */
+    /** Whether the time for the next job includes the start of its process, which needs the cores. */
+    private boolean hasTimedStarts() {
+        return plan.has(Moment.STARTING) && !fault.isOutage();
+    }
+
+    /** The cluster may have held an election while this trial waited for its turn. */
+    private void strikeUnderPlannedLeader() throws IOException {
+        if (site.hasPlannedLeader()) {
+            strike();
+        }
+    }
+
+    /** Causes the fault, and keeps the cores for a returning server, for immediate handovers and for timed starts. */
     private void strike() throws IOException {
         site.markTerm();
         if (fault == Fault.CLIENT_KILLED) {
@@ -125,7 +134,10 @@ final class Trial {
         if (fault.isOutage()) {
             endOutage();
         }
-        awaitDecisions(contests.stream().filter(Contest::isHandedOverAtOnce).toList());
+        awaitDecisions(contests.stream()
+                .filter(contest -> contest.isHandedOverAtOnce()
+                        || (hasTimedStarts() && contest.cell().moment() == Moment.STARTING))
+                .toList());
     }
 
     /** Crash detection promises nothing for a process that dies with an unread heartbeat or during a renewal. */
