@@ -400,6 +400,7 @@ public final class JobCall {
                                         .rule
                                         .finishingWork())));
             }
+            client.calls.failover.releaseWait.onOutcomeStored();
         } catch (FlomException | IllegalStateException | InterruptedException e) {
             throw new FlomException(
                     ReturnCode.CONNECTION_CLOSED,

@@ -175,6 +175,48 @@ class JobCallTest {
         assertThat(call).succeedsWithin(LIMIT).isEqualTo(false);
     }
 
+    /** Stores a success, loses the server before the release, and begins to close the client. */
+    private Future<?> closeAfterFailure(FlomClient client, TcpRelay relay) throws Exception {
+        JobCall call = new JobCall(client, JOB, DAILY, outage -> {});
+        HeldLock lock = call.acquire();
+        call.end(0);
+        relay.stopAccepting();
+        relay.breakConnections();
+        lock.release();
+        return threads.submit(() -> client.close());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void commandStaysForItsReleaseAfterStoredOutcomeUnlessItIsSignalled(boolean isSignalled) throws Exception {
+        int port = FreePorts.one();
+        FlomClient client = client(0, port);
+        JobLocks.stayForServer(client);
+        Future<?> closed;
+        try (TcpRelay relay = new TcpRelay(port, server.address().getPort())) {
+            closed = closeAfterFailure(client, relay);
+        }
+        // Any other client gives up after 5 seconds.
+        await().during(Duration.ofSeconds(7)).atMost(LIMIT).until(() -> !closed.isDone());
+        if (isSignalled) {
+            JobLocks.stopStaying(client);
+            assertThat(closed).succeedsWithin(LIMIT.dividedBy(2));
+            return;
+        }
+        try (TcpRelay returned = new TcpRelay(port, server.address().getPort())) {
+            assertThat(closed).succeedsWithin(LIMIT);
+            // The server's clock stands still, so the lease cannot have expired.
+            client(0, returned.port()).acquire(JOB.notWaiting()).release();
+        }
+    }
+
+    @Test
+    void applicationDoesNotStayForItsLeaseAfterStoredOutcome() throws Exception {
+        try (TcpRelay relay = new TcpRelay(FreePorts.one(), server.address().getPort())) {
+            assertThat(closeAfterFailure(client(0, relay.port()), relay)).succeedsWithin(LIMIT.dividedBy(2));
+        }
+    }
+
     @Test
     void callerWhoseTimeIsUpDoesNotAcquireALostLockAgain() {
         Duration wait = Duration.ofSeconds(5);

@@ -21,6 +21,7 @@ public final class ReleaseWait {
     private final long limitNanos;
 
     private volatile boolean staysForPromise;
+    private volatile boolean hasStoredOutcome;
     private volatile long leaveByNanos = Times.NEVER;
 
     ReleaseWait(ClientSettings settings) {
@@ -35,6 +36,18 @@ public final class ReleaseWait {
 
     public boolean staysForPromise() {
         return staysForPromise;
+    }
+
+    public void onOutcomeStored() {
+        hasStoredOutcome = true;
+    }
+
+    /**
+     * Whether a client that would stay for a promise also stays for as long as its lease lasts. The long lease of a
+     * scheduled job would otherwise block the next periods.
+     */
+    public boolean staysForLease() {
+        return staysForPromise && hasStoredOutcome;
     }
 
     /** Begins the last attempt, because the process was told to exit. A further signal does not prolong it. */

@@ -174,7 +174,10 @@ public final class LeaseSession implements LeaseLinks.Owner {
     @Override
     public long confirmByNanos() {
         if (!validity.isPromised()) {
-            return Times.earlier(validity.untilNanos(), closeByNanos);
+            boolean stays = releaseWait.staysForLease()
+                    && validity.isKnown()
+                    && !requests.granted().isEmpty();
+            return Times.earlier(validity.untilNanos(), stays ? Times.NEVER : closeByNanos);
         }
         long end = releaseWait.leaveByNanos();
         if (end != Times.NEVER && requests.hasHolders()) {
