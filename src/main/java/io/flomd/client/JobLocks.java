@@ -43,7 +43,8 @@ public final class JobLocks {
 
     /**
      * Makes {@link FlomClient#close} wait until a restarting server has stored the releases, or its promise ends. The
-     * locks would otherwise block other clients for the grace time.
+     * locks would otherwise block other clients for the grace time. Once the outcome of a scheduled job is stored, the
+     * client also waits without a promise, for as long as its lease lasts.
      */
     public static void stayForServer(FlomClient client) {
         client.stayForPromise();
