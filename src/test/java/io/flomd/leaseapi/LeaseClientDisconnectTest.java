@@ -95,12 +95,14 @@ class LeaseClientDisconnectTest {
         server.askLease(holder, "PUT", "/locks/1", "ttl=1h&resource=/awaited");
         for (int round = 0; round < 2; round++) {
             List<Socket> sockets = new ArrayList<>();
-            for (int i = 0; i < ApiServer.MAX_POLLS; i++) {
-                String secret = UUID.randomUUID().toString();
-                sockets.add(server.beginToAskLease(
-                        secret, "PUT", "/locks/1", "ttl=500ms&resource=/awaited&wait=1h&poll=5m"));
-            }
-            await().until(() -> server.leases.open.size() == ApiServer.MAX_POLLS);
+            server.clock.whilePaused(() -> {
+                for (int i = 0; i < ApiServer.MAX_POLLS; i++) {
+                    String secret = UUID.randomUUID().toString();
+                    sockets.add(server.beginToAskLease(
+                            secret, "PUT", "/locks/1", "ttl=500ms&resource=/awaited&wait=1h&poll=5m"));
+                }
+                await().until(() -> server.leases.open.size() == ApiServer.MAX_POLLS);
+            });
             for (Socket socket : sockets) {
                 socket.close();
             }
@@ -114,11 +116,13 @@ class LeaseClientDisconnectTest {
     @Test
     void serverLeaksNoLeaseStateWhenClientDisconnectsFromEventStream() throws IOException {
         String secret = secrets.get(0);
-        server.askLease(secret, "POST", "", "ttl=500ms");
-        try (Socket socket = server.beginToAskLease(secret, "GET", "/events", "")) {
-            assertThat(socket.getInputStream().read()).isEqualTo('H');
-            await().until(() -> server.leases.open.size() == 1);
-        }
+        server.clock.whilePaused(() -> {
+            server.askLease(secret, "POST", "", "ttl=500ms");
+            try (Socket socket = server.beginToAskLease(secret, "GET", "/events", "")) {
+                assertThat(socket.getInputStream().read()).isEqualTo('H');
+                await().until(() -> server.leases.open.size() == 1);
+            }
+        });
         await().untilAsserted(() -> assertThat(server.leases.open).isEmpty());
         await().until(() -> server.server.engine.counts().leases() == 0);
     }

@@ -10,6 +10,7 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceType;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -78,17 +79,32 @@ class LeaseRoutesTest {
         String secret = UUID.randomUUID().toString();
         try (FlomClient client = server.client()) {
             HeldLock held = client.acquire(LockRequest.of("/wait"));
-            String asked = "ttl=300ms&resource=/wait&wait=1h";
-            Answer waiting = server.askLease(secret, "PUT", "/locks/1", asked + "&poll=1s");
-            assertThat(waiting.status())
-                    .as("though a poll is longer than the lease lives")
-                    .isEqualTo(202);
+            String asked = "ttl=1h&resource=/wait&wait=1h";
+            Answer waiting = server.askLease(secret, "PUT", "/locks/1", asked + "&poll=100ms");
+            assertThat(waiting.status()).isEqualTo(202);
             assertThat(waiting.body().get("waitedMillis").asLong()).isPositive();
             CompletableFuture<Answer> granted =
                     CompletableFuture.supplyAsync(() -> server.askLease(secret, "PUT", "/locks/1", asked));
             held.release();
             assertThat(granted.get().status()).isEqualTo(200);
         }
+    }
+
+    @Test
+    void renewsLeaseDuringLongPollThatOutlastsItsTtl() {
+        server.askLease(ben, "PUT", "/locks/1", "ttl=1h&resource=/outlasted");
+        server.clock.whilePaused(() -> {
+            CompletableFuture<Answer> granted = CompletableFuture.supplyAsync(
+                    () -> server.askLease(anna, "PUT", "/locks/1", "ttl=300ms&resource=/outlasted&wait=1h&poll=5m"));
+            for (int step = 0; step < 5; step++) {
+                // The first renewal that is counted may have begun before the clock advanced.
+                int before = server.leases.renewals.get();
+                await().until(() -> server.leases.renewals.get() >= before + 2);
+                server.clock.advance(Duration.ofMillis(200));
+            }
+            server.askLease(ben, "DELETE", "/locks/1", "");
+            assertThat(granted.join().status()).isEqualTo(200);
+        });
     }
 
     @Test
@@ -202,18 +218,25 @@ class LeaseRoutesTest {
     @Test
     void releasesLockWhenRequestedDurationExpires() {
         String secret = UUID.randomUUID().toString();
-        Answer held = server.askLease(secret, "PUT", "/locks/1", "ttl=1m&resource=/times&hold=300ms&keep=200ms");
-        assertThat(held.body().get("endsInMillis").asLong()).isBetween(1L, 300L);
-        Answer kept = server.askLease(secret, "DELETE", "/locks/1", "");
-        assertThat(kept.body().get("state").asString()).isIn("kept", "free");
-        assertThat(server.askLease(secret, "PUT", "/locks/2", "resource=/times&wait=1m&hold=100ms")
-                        .status())
-                .isEqualTo(200);
-        await().until(() -> server.askLease(secret, "DELETE", "/locks/2", "")
-                .body()
-                .get("state")
-                .asString()
-                .equals("free"));
+        server.clock.whilePaused(() -> {
+            Answer held = server.askLease(secret, "PUT", "/locks/1", "ttl=1m&resource=/times&hold=300ms&keep=200ms");
+            assertThat(held.body().get("endsInMillis").asLong()).isEqualTo(300);
+            Answer kept = server.askLease(secret, "DELETE", "/locks/1", "");
+            assertThat(kept.body().get("state").asString()).isEqualTo("kept");
+            String next = "resource=/times&wait=1m&hold=100ms";
+            assertThat(server.askLease(secret, "PUT", "/locks/2", next + "&poll=0")
+                            .status())
+                    .isEqualTo(202);
+
+            server.clock.advance(Duration.ofMillis(200));
+            assertThat(server.askLease(secret, "PUT", "/locks/2", next).status())
+                    .isEqualTo(200);
+
+            server.clock.advance(Duration.ofMillis(100));
+            assertProblem(server.askLease(secret, "PUT", "/locks/2", next), 410, "request-over");
+            Answer released = server.askLease(secret, "DELETE", "/locks/2", "");
+            assertThat(released.body().get("state").asString()).isEqualTo("free");
+        });
     }
 
     @ParameterizedTest

@@ -144,10 +144,14 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
      * @param access access rules; a final built-in rule lets loopback clients shut the server down
      */
     public TestServer(int level, LockLimits limits, AccessRules access, EngineObserver observer) {
+        this(level, EngineClock.WALL, limits, access, observer);
+    }
+
+    public TestServer(int level, EngineClock clock, LockLimits limits, AccessRules access, EngineObserver observer) {
         this(
                 level,
                 settings("127.0.0.1"),
-                EngineClock.WALL,
+                clock,
                 limits,
                 ZoneId.of("UTC"),
                 EngineObservers.of(List.of(observer)),

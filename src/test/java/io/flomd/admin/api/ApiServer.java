@@ -25,6 +25,7 @@ import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
+import io.flomd.testing.PausableClock;
 import io.flomd.web.ApiRoute;
 import io.flomd.web.ApiRoutes;
 import io.flomd.web.BrowserSecurityFilter;
@@ -82,14 +83,24 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     /** Test-only header that sets the apparent remote address of a request. */
     private static final String PEER = "Test-Peer";
 
+    public static final long FIRST_EVENT = 1_000_000;
+    public static final int MAX_STREAMS = 3;
+    public static final int MAX_WRONG = 3;
+    public static final int MAX_POLLS = 20;
+    public static final int MAX_LEASES = 50;
+    public static final int MAX_LEASES_OF_SOURCE = 40;
+
+    /** The clock of the lock table. */
+    public final PausableClock clock = new PausableClock();
+
     /**
      * A clock whose monotonic time stands still. With a real clock, a table scan would seem slow on a busy machine, and
      * the overview cache would then return stale lists.
      */
-    private static final EngineClock SCANS_TAKE_NO_TIME = new EngineClock() {
+    private final EngineClock scansTakeNoTime = new EngineClock() {
         @Override
         public long nowMicros() {
-            return EngineClock.WALL.nowMicros();
+            return clock.nowMicros();
         }
 
         @Override
@@ -97,13 +108,6 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
             return 0;
         }
     };
-
-    public static final long FIRST_EVENT = 1_000_000;
-    public static final int MAX_STREAMS = 3;
-    public static final int MAX_WRONG = 3;
-    public static final int MAX_POLLS = 20;
-    public static final int MAX_LEASES = 50;
-    public static final int MAX_LEASES_OF_SOURCE = 40;
 
     public final List<String> seen = new CopyOnWriteArrayList<>();
     public final EffectRingBuffer effectBuffer = new EffectRingBuffer();
@@ -163,6 +167,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         this.tokens = tokens;
         server = new TestServer(
                 level,
+                clock,
                 limits.with(TableLimit.LEASES, MAX_LEASES).with(TableLimit.LEASES_PER_SOURCE, MAX_LEASES_OF_SOURCE),
                 AccessRules.of(List.of()),
                 (command, effects) -> {
@@ -172,11 +177,11 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                             .filter(LockEffect.Granted.class::isInstance)
                             .count());
                 });
-        journal = new Journal(effectBuffer, EngineClock.WALL, server.engine::counts, 1_000, FIRST_EVENT, limit -> {});
+        journal = new Journal(effectBuffer, clock, server.engine::counts, 1_000, FIRST_EVENT, limit -> {});
         leases = new TrackingEngine(server.engine);
         routes = LockApi.routes(
                 leases,
-                SCANS_TAKE_NO_TIME,
+                scansTakeNoTime,
                 journal,
                 revocations,
                 facts(tokens, seen),
@@ -217,7 +222,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                     .build());
         };
         return WebHttpHandlerBuilder.webHandler(RouterFunctions.toWebHandler(routes.unmatched()
-                        .and(new LockRoutes(server.engine, EngineClock.WALL, worker).functions())
+                        .and(new LockRoutes(server.engine, clock, worker).functions())
                         .and(RouterFunctions.route(
                                 RequestPredicates.all(),
                                 request -> ServerResponse.notFound().build()))))

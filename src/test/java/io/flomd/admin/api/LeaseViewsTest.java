@@ -94,7 +94,7 @@ class LeaseViewsTest {
 
     @Test
     void recordsLeaseExpiryAsEvent() {
-        take("/vanished", "ttl=100ms&name=gone");
+        server.clock.whilePaused(() -> take("/vanished", "ttl=100ms&name=gone"));
         awaitFree("/vanished");
         JsonNode lost = lastEvent("/vanished", "expired");
         assertThat(lost.get("client").get("process").asString()).isEqualTo("gone");
@@ -109,7 +109,7 @@ class LeaseViewsTest {
                         && event.resource() == null
                         && lost.get("session").asString().equals(event.session()));
 
-        take("/short", "ttl=1h&hold=100ms");
+        server.clock.whilePaused(() -> take("/short", "ttl=1h&hold=100ms"));
         awaitFree("/short");
         assertThat(lastEvent("/short", "expired").get("reason").asString()).isEqualTo("time-over");
     }
