@@ -357,8 +357,11 @@ final class TableSnapshot implements Iterator<byte[]> {
 
     private void writeClaim(int kind, Claim claim) {
         Resource resource = claim.attachment.resource;
-        writeTask(claim.outermostWaiting);
-        writeTask(claim.task);
+        // A single record would be read as the task, so the enclosing task is never written by itself.
+        if (claim.task != null) {
+            writeTask(claim.outermostWaiting);
+            writeTask(claim.task);
+        }
         writeOptions(claim.options, claim.priority());
         out.writeByte(kind);
         out.writeLong(resource.order);
