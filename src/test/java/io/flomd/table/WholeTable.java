@@ -34,7 +34,7 @@ public final class WholeTable {
         for (int from = 0; from < snapshot.length; ) {
             int length = Segment.lengthOf(
                     Arrays.copyOfRange(snapshot, from, Math.min(snapshot.length, from + Segment.HEADER_BYTES)));
-            segments.add(Arrays.copyOfRange(snapshot, from, Math.min(snapshot.length, from + length)));
+            segments.add(Arrays.copyOfRange(snapshot, from, from + Math.min(snapshot.length - from, length)));
             from += segments.get(segments.size() - 1).length;
         }
         return LockTable.restore(segments.iterator());
