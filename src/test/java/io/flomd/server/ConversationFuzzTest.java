@@ -17,17 +17,20 @@ import io.flomd.wire.MessageReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 
 /**
- * Sends arbitrary input to the server. The client must receive only well-formed messages, and after it disconnects, the
- * server must retain nothing except leases.
+ * Sends arbitrary input to the server. The client must receive only well-formed messages, or one alert if it begins a
+ * TLS handshake. After it disconnects, the server must retain nothing except leases.
  */
 class ConversationFuzzTest extends FuzzHarness {
     private static final int CLIENT_LIMIT_BYTES = 1_023;
     private static final String LEASE = "0123456789-abcdefghijk";
+    private static final byte[] TLS_HANDSHAKE = {0x16, 0x03};
+    private static final byte[] TLS_ALERT = {21, 3, 3, 0, 2, 2, 70};
 
     @Override
     protected void check(byte[] input) throws Exception {
@@ -46,12 +49,26 @@ class ConversationFuzzTest extends FuzzHarness {
         transport.run();
         client.onConnectionClosed();
         transport.run();
+        if (Arrays.equals(Arrays.copyOf(input, TLS_HANDSHAKE.length), TLS_HANDSHAKE)) {
+            requireEqual(transport.sent.toArray(), new byte[][] {TLS_ALERT});
+        } else {
+            transport.sent.forEach(ConversationFuzzTest::requireMessage);
+        }
         require(broken.isEmpty(), "the engine goes on, and not " + broken);
         require(transport.isFinished, "the connection ends");
         for (SessionId session : engine.view(ViewQuery.all(100)).sessions().keySet()) {
             require(session.isLease() || session.isKept(), "nothing is left but leases");
         }
         engine.close();
+    }
+
+    private static void requireMessage(byte[] bytes) {
+        require(bytes.length <= CLIENT_LIMIT_BYTES, "an answer of " + bytes.length + " bytes fits");
+        try {
+            MessageReader.readDatagram(bytes, 0, bytes.length, CLIENT_LIMIT_BYTES);
+        } catch (MalformedMessageException e) {
+            throw new AssertionError(new String(bytes, StandardCharsets.UTF_8), e);
+        }
     }
 
     @Override
@@ -75,21 +92,18 @@ class ConversationFuzzTest extends FuzzHarness {
         seeds.add(
                 (chosen + chosen + TestClient.lockMessage("?a.b", 5, false) + TestClient.lockMessage("a.b.c", 5, true))
                         .getBytes(StandardCharsets.UTF_8));
+        seeds.add(TLS_HANDSHAKE);
         return seeds;
     }
 
     private static final class Played implements PlayedConnection.Transport {
         private final Deque<Runnable> tasks = new ArrayDeque<>();
+        private final List<byte[]> sent = new ArrayList<>();
         private boolean isFinished;
 
         @Override
         public void send(byte[] bytes) {
-            require(bytes.length <= CLIENT_LIMIT_BYTES, "an answer of " + bytes.length + " bytes fits");
-            try {
-                MessageReader.readDatagram(bytes, 0, bytes.length, CLIENT_LIMIT_BYTES);
-            } catch (MalformedMessageException e) {
-                throw new AssertionError(new String(bytes, StandardCharsets.UTF_8), e);
-            }
+            sent.add(bytes);
         }
 
         @Override
