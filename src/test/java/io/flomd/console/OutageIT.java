@@ -163,18 +163,25 @@ class OutageIT extends ConsoleFixture {
     }
 
     @Test
-    void keepsRecentEventsWhenUserSwitchesPages() {
+    void showsLongestWaitInStatistics() {
+        service().client("anna@web1 holds.sh[1]", "contended");
+        service().client("bob@web2 waits.sh[1]", "contended");
         Page page = browser().open();
         page.navigate(service().page(""));
-        service().client("anna@web1 fed.sh[1]", "fed");
-        service().client("bob@web2 waits.sh[1]", "fed");
-        Locator feed = page.getByLabel("Recent events");
-        assertThat(feed).containsText("fed.sh");
         assertThat(page.getByLabel("Statistics")).containsText("longest wait");
+    }
+
+    @Test
+    void keepsRecentEventsWhenUserSwitchesPages() {
+        Page page = openWithScriptedEvents();
+        Locator feed = page.getByLabel("Recent events");
+        page.evaluate("send('granted', {resource: '/earlier'})");
+        assertThat(feed).containsText("/earlier");
+
         page.keyboard().press("2");
         assertThat(page.locator("h1")).containsText("Resources");
         page.keyboard().press("1");
-        assertThat(feed).containsText("fed.sh");
+        assertThat(feed).containsText("/earlier");
     }
 
     @Test
@@ -206,6 +213,9 @@ class OutageIT extends ConsoleFixture {
      * Opens the overview with an event stream that the test fills by evaluating {@code send(kind, fields)}. Unlike a
      * routed response, the stream stays open, so no reconnection updates the page. The events are dated ahead, so that
      * they count as recent on a slow machine too.
+     *
+     * <p>The real stream is unsuitable here. The service removes the idle resources of earlier tests in bursts, and the
+     * events of one burst can exceed the stream's limits and displace the test's own events.
      */
     private static Page openWithScriptedEvents() {
         Page page = browser().open();
