@@ -28,7 +28,6 @@
     <include name="io/flomd/admission/**"/>
     <include name="io/flomd/engine/**"/>
     <include name="io/flomd/table/**"/>
-    <include name="io/flomd/observability/ClientLog.*"/>
     <include name="io/flomd/observability/MeterNames.*"/>
     <include name="io/flomd/observability/RequestTraces*"/>
     <include name="io/flomd/server/**"/>

@@ -1,13 +1,16 @@
 package io.flomd.journal;
 
+import io.flomd.engine.ClientLog;
 import io.flomd.engine.HoldEnd;
 import io.flomd.table.model.LockEffect;
+import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** Logs lost locks, with one line for the locks that a client loses together. Not thread-safe. */
 final class LostLockLog {
@@ -32,14 +35,19 @@ final class LostLockLog {
     void flush() {
         if (first != null) {
             SessionInfo client = first.client;
-            // The address is the first argument, because the rate of warnings is limited for each client.
-            LOG.warn(
-                    "{}{} lost its lock on {}{}: {}",
-                    client == null ? "session " + first.effect.session() : client.peerAddress(),
-                    client == null || client.process() == null ? "" : " (" + client.process() + ")",
-                    Objects.requireNonNull(first.effect.resource()).text(),
-                    more == 0 ? "" : " and " + more + " more",
-                    first.end.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+            SessionId session = first.effect.session();
+            String resource = Objects.requireNonNull(first.effect.resource()).text();
+            LoggingEventBuilder line = client == null
+                    ? LOG.atWarn().addKeyValue("session", String.valueOf(session))
+                    : ClientLog.about(LOG.atWarn(), client, session);
+            // The address starts the first argument, because the rate of warnings is limited for each client.
+            line.addKeyValue("resource", resource)
+                    .log(
+                            "{} lost its lock on {}{}: {}",
+                            client == null ? "session " + session : ClientLog.name(client),
+                            resource,
+                            more == 0 ? "" : " and " + more + " more",
+                            first.end.name().toLowerCase(Locale.ROOT).replace('_', '-'));
         }
         first = null;
         more = 0;

@@ -1,5 +1,6 @@
 package io.flomd.observability;
 
+import io.flomd.engine.ClientLog;
 import io.flomd.engine.EngineObserver;
 import io.flomd.engine.HoldEnd;
 import io.flomd.engine.HoldEnds;

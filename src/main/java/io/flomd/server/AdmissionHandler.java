@@ -1,7 +1,7 @@
 package io.flomd.server;
 
+import io.flomd.engine.ClientLog;
 import io.flomd.engine.LockSession;
-import io.flomd.observability.ClientLog;
 import io.flomd.server.protocol.ClientIdentity;
 import io.flomd.server.protocol.Conversation;
 import io.flomd.server.protocol.EffectInbox;

@@ -1,6 +1,6 @@
 package io.flomd.server;
 
-import io.flomd.observability.ClientLog;
+import io.flomd.engine.ClientLog;
 import io.flomd.server.protocol.ClientLink;
 import io.flomd.server.protocol.Conversation;
 import io.flomd.server.protocol.ServerListener.Loss;

@@ -133,7 +133,7 @@ public final class ArchitectureRules {
      */
     private static final Map<String, Set<String>> LIBRARIES = new TreeMap<>(Map.ofEntries(
             Map.entry("wire", Set.of("java..")),
-            Map.entry("engine", Set.of("java..", "org.slf4j")),
+            Map.entry("engine", Set.of("java..", "org.slf4j", "org.slf4j.spi")),
             Map.entry("client", Set.of("java..", "javax..", "jdk.net")),
             Map.entry("tls", Set.of("java..", "javax..")),
             Map.entry("http", Set.of("java..", "javax..")),
@@ -143,7 +143,7 @@ public final class ArchitectureRules {
             Map.entry("flomconf", Set.of("java..")),
             Map.entry("restart", Set.of("java..")),
             Map.entry("socket", Set.of("java..", "javax.net.ssl", "io.netty..")),
-            Map.entry("journal", Set.of("java..", "org.slf4j")),
+            Map.entry("journal", Set.of("java..", "org.slf4j", "org.slf4j.spi")),
             Map.entry("signal", Set.of("java..")),
             Map.entry("cli", Set.of("java..", "javax.."))));
 

@@ -3,6 +3,7 @@ package io.flomd.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.network.RunningProcess;
 import io.flomd.server.TestClient;
 import java.io.IOException;
 import java.net.URI;
@@ -24,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Runs a standalone server from the packaged jar, with all listeners enabled and with JSON logging. */
 class StandaloneIT {
     private static final String OPERATOR = "the-token-of-operators-in-this-test";
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     @TempDir
     private static Path folder;
@@ -58,26 +60,55 @@ class StandaloneIT {
     }
 
     @Test
-    void structuredLogHasPeerSessionAndResourceFields() throws Exception {
-        try (TestClient bad = new TestClient(ServiceProcess.locks(log()));
-                TestClient holder = new TestClient(ServiceProcess.locks(log()))) {
+    void structuredLogHasPeerAndSessionFields() throws Exception {
+        try (TestClient bad = new TestClient(ServiceProcess.locks(log()))) {
             bad.send("\"no\nmessage\"</msg>");
             JsonNode line = awaitLine("sent an invalid message");
             assertThat(line.get("peer").asString()).isEqualTo("127.0.0.1:" + bad.socket.getLocalPort());
             assertThat(line.get("session").asString()).startsWith("0-");
             assertThat(line.get("log").get("level").asString()).isEqualTo("WARN");
-
-            holder.lock("nightly");
-            String token = ask("GET", "/api/v1/resources/nightly")
-                    .get("holders")
-                    .get(0)
-                    .get("token")
-                    .asString();
-            ask("DELETE", "/api/v1/locks/" + token + "?reason=test");
-            JsonNode lost = awaitLine("lost its lock on nightly");
-            assertThat(lost.get("resource").asString()).isEqualTo("nightly");
-            assertThat(lost.get("peer").asString()).isEqualTo("127.0.0.1:" + holder.socket.getLocalPort());
         }
+    }
+
+    /** The client is a real command, because only a client that names its process can collide with a field of ECS. */
+    @Test
+    void everyMessageAboutRevokedLockHasFieldsOfItsHolder() throws Exception {
+        try (RunningProcess command = hold("nightly")) {
+            JsonNode holder =
+                    ask("GET", "/api/v1/resources/nightly").get("holders").get(0);
+            ask("DELETE", "/api/v1/locks/" + holder.get("token").asString() + "?reason=test");
+
+            for (String message : List.of(
+                    "released nightly with token",
+                    "lost its lock on nightly and its connection",
+                    "lost its lock on nightly: revoked")) {
+                JsonNode line = awaitLine(message);
+                assertThat(line.path("resource").asString()).as(message).isEqualTo("nightly");
+                assertThat(line.path("peer").asString()).as(message).startsWith("127.0.0.1:");
+                assertThat(line.get("session")).as(message).isEqualTo(holder.required("session"));
+                assertThat(line.path("program").asString()).as(message).endsWith("[" + command.pid() + "]");
+            }
+            assertThat(command.awaitEnd(LIMIT)).isNotZero();
+        }
+    }
+
+    /** Starts {@code flom} with a long-running command, and waits until it holds the lock. */
+    private static RunningProcess hold(String resource) throws IOException {
+        RunningProcess command = RunningProcess.start(
+                "flom",
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-jar",
+                        Path.of("target", "flom.jar").toString(),
+                        "--unicast-address=127.0.0.1",
+                        "--unicast-port=" + ServiceProcess.locks(log()).getPort(),
+                        "--resource-name=" + resource,
+                        "--",
+                        "sh",
+                        "-c",
+                        "echo got it; exec sleep 300"));
+        command.await("that it has the lock", LIMIT, "got it"::equals);
+        return command;
     }
 
     /** Returns the log without its last line if that is still being written. */
@@ -89,7 +120,7 @@ class StandaloneIT {
     /** Waits for the first log line whose message contains the text. Fails if an earlier line is not valid JSON. */
     private static JsonNode awaitLine(String text) {
         return await(text)
-                .atMost(Duration.ofMinutes(2))
+                .atMost(LIMIT)
                 .until(
                         () -> log().lines()
                                 .map(JsonMapper.shared()::readTree)

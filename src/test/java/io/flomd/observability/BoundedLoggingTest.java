@@ -236,6 +236,16 @@ class BoundedLoggingTest {
     }
 
     @Test
+    void limitsRateOfMessagesWithStructuredFields() {
+        try (BoundedLogging logging = limit(1000, 8)) {
+            for (String peer : List.of("192.0.2.7:1", "192.0.2.7:2", "192.0.2.7:3", "192.0.2.8:1")) {
+                log.atWarn().addKeyValue("peer", peer).log("{} is bad", peer);
+            }
+            assertThat(count("max-lines-per-second")).isEqualTo(1);
+        }
+    }
+
+    @Test
     void doesNotApplyPerClientRateLimitToMessagesThatConcernNoClient() {
         try (BoundedLogging logging = limit(1000, 8)) {
             for (int i = 0; i < 8; i++) {

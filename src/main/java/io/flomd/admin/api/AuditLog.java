@@ -2,6 +2,7 @@ package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
 import io.flomd.admin.Claim.SessionClient;
+import io.flomd.engine.ClientLog;
 import io.flomd.engine.LockEngine;
 import io.flomd.journal.Journal;
 import io.flomd.leaseapi.TakeOverAudit;
@@ -52,13 +53,9 @@ record AuditLog(
         LockView.Holder holder = lock.lock();
         SessionInfo client = Objects.requireNonNull(lock.client()).info();
         listener.accept(HttpEvent.CHANGED_LOCK);
-        LOG.atWarn()
+        ClientLog.about(LOG.atWarn(), client, holder.session())
                 .addKeyValue("operator", caller.name())
                 .addKeyValue("resource", EscapedText.of(holder.name().text()))
-                .addKeyValue("session", holder.session())
-                .addKeyValue("peer", client.peerAddress())
-                .addKeyValue("principal", client.principal())
-                .addKeyValue("process", client.process())
                 .log(
                         "{} at {} released {} with token {} of session {} at {}: {}",
                         caller.name(),

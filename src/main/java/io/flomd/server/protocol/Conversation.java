@@ -4,10 +4,10 @@ import static io.flomd.server.protocol.Conversation.State.ENDING;
 import static io.flomd.server.protocol.Conversation.State.NEW;
 import static io.flomd.server.protocol.Conversation.State.SERVING;
 
+import io.flomd.engine.ClientLog;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockSession;
 import io.flomd.engine.Validity;
-import io.flomd.observability.ClientLog;
 import io.flomd.server.protocol.ClientLink.CloseMode;
 import io.flomd.server.protocol.ServerListener.Violation;
 import io.flomd.table.model.LeaseKey;

@@ -3,7 +3,7 @@ package io.flomd.server.protocol;
 import static io.flomd.server.protocol.Conversation.State.AWAITING;
 import static io.flomd.server.protocol.Conversation.State.SERVING;
 
-import io.flomd.observability.ClientLog;
+import io.flomd.engine.ClientLog;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.protocol.ServerListener.Loss;
 import io.flomd.server.protocol.ServerListener.Violation;

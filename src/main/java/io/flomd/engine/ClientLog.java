@@ -1,4 +1,4 @@
-package io.flomd.observability;
+package io.flomd.engine;
 
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
@@ -25,8 +25,20 @@ public final class ClientLog {
             builder = builder.addKeyValue("principal", info.principal());
         }
         if (info.process() != null) {
-            builder = builder.addKeyValue("process", info.process());
+            builder = builder.addKeyValue(processField(), info.process());
         }
         return session == null ? builder : builder.addKeyValue("session", session.toString());
+    }
+
+    /**
+     * The Elastic Common Schema (ECS) reserves the field {@code process} for the server's own process, and a message
+     * that repeats a field cannot be written. Spring Boot publishes the configured formats as system properties.
+     */
+    private static String processField() {
+        return isEcs("CONSOLE_LOG_STRUCTURED_FORMAT") || isEcs("FILE_LOG_STRUCTURED_FORMAT") ? "program" : "process";
+    }
+
+    private static boolean isEcs(String formatProperty) {
+        return "ecs".equalsIgnoreCase(System.getProperty(formatProperty));
     }
 }
