@@ -7,6 +7,9 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /** Helps to write log messages about a client, with the client's details in structured fields. */
 public final class ClientLog {
+    /** The field that names the client's process. */
+    public static final String PROCESS = "process";
+
     private ClientLog() {}
 
     /** Returns the client's address, with its process if that is known. */
@@ -25,20 +28,8 @@ public final class ClientLog {
             builder = builder.addKeyValue("principal", info.principal());
         }
         if (info.process() != null) {
-            builder = builder.addKeyValue(processField(), info.process());
+            builder = builder.addKeyValue(PROCESS, info.process());
         }
         return session == null ? builder : builder.addKeyValue("session", session.toString());
-    }
-
-    /**
-     * The Elastic Common Schema (ECS) reserves the field {@code process} for the server's own process, and a message
-     * that repeats a field cannot be written. Spring Boot publishes the configured formats as system properties.
-     */
-    private static String processField() {
-        return isEcs("CONSOLE_LOG_STRUCTURED_FORMAT") || isEcs("FILE_LOG_STRUCTURED_FORMAT") ? "program" : "process";
-    }
-
-    private static boolean isEcs(String formatProperty) {
-        return "ecs".equalsIgnoreCase(System.getProperty(formatProperty));
     }
 }

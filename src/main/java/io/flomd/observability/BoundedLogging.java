@@ -13,6 +13,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.KeyValuePair;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
@@ -121,6 +123,7 @@ public final class BoundedLogging implements AutoCloseable {
 
         private final AppenderAttachable<ILoggingEvent> logger;
         private final Appender<ILoggingEvent> output;
+        private final boolean isProcessReserved;
         /** Lines dropped since the last report. */
         private final AtomicLong dropped = new AtomicLong();
 
@@ -134,6 +137,7 @@ public final class BoundedLogging implements AutoCloseable {
                 Runnable onDropped) {
             this.logger = logger;
             this.output = output;
+            isProcessReserved = ProcessField.isReservedBy(output);
             setName(output.getName());
             setContext(output.getContext());
             writer = new ThreadPoolExecutor(
@@ -158,7 +162,9 @@ public final class BoundedLogging implements AutoCloseable {
         @Override
         protected void append(ILoggingEvent event) {
             event.prepareForDeferredProcessing();
-            ILoggingEvent line = escaped(event);
+            List<KeyValuePair> fields = event.getKeyValuePairs();
+            ILoggingEvent line =
+                    escaped(event, isProcessReserved && fields != null ? ProcessField.renamedIn(fields) : fields);
             writer.execute(() -> {
                 try {
                     output.doAppend(line);
@@ -213,13 +219,15 @@ public final class BoundedLogging implements AutoCloseable {
         /**
          * Escapes the arguments and exception messages of the event, so that a client cannot forge log lines by putting
          * a line break in a name. The message template is not escaped, so multi-line reports stay readable.
+         *
+         * @param fields the structured fields of the result
          */
-        private static ILoggingEvent escaped(ILoggingEvent event) {
+        private static ILoggingEvent escaped(ILoggingEvent event, @Nullable List<KeyValuePair> fields) {
             Object[] arguments = event.getArgumentArray();
             String formatted = event.getFormattedMessage();
             boolean plainMessage = arguments == null || formatted == null || EscapedText.isPlain(formatted);
             ThrowableProxy failure = event.getThrowableProxy() instanceof ThrowableProxy proxy ? proxy : null;
-            if (plainMessage && failure == null) {
+            if (plainMessage && failure == null && Objects.equals(fields, event.getKeyValuePairs())) {
                 return event;
             }
             LoggingEvent escaped = new LoggingEvent();
@@ -230,7 +238,7 @@ public final class BoundedLogging implements AutoCloseable {
             escaped.setInstant(event.getInstant());
             escaped.setSequenceNumber(event.getSequenceNumber());
             escaped.setMDCPropertyMap(event.getMDCPropertyMap());
-            escaped.setKeyValuePairs(event.getKeyValuePairs());
+            escaped.setKeyValuePairs(fields);
             if (event.getMarkerList() != null) {
                 event.getMarkerList().forEach(escaped::addMarker);
             }
