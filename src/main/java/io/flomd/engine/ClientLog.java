@@ -7,9 +7,6 @@ import org.slf4j.spi.LoggingEventBuilder;
 
 /** Helps to write log messages about a client, with the client's details in structured fields. */
 public final class ClientLog {
-    /** The field that names the client's process. */
-    public static final String PROCESS = "process";
-
     private ClientLog() {}
 
     /** Returns the client's address, with its process if that is known. */
@@ -28,7 +25,7 @@ public final class ClientLog {
             builder = builder.addKeyValue("principal", info.principal());
         }
         if (info.process() != null) {
-            builder = builder.addKeyValue(PROCESS, info.process());
+            builder = builder.addKeyValue("process", info.process());
         }
         return session == null ? builder : builder.addKeyValue("session", session.toString());
     }

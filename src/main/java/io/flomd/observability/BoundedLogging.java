@@ -123,7 +123,7 @@ public final class BoundedLogging implements AutoCloseable {
 
         private final AppenderAttachable<ILoggingEvent> logger;
         private final Appender<ILoggingEvent> output;
-        private final boolean isProcessReserved;
+        private final ReservedFields reservedFields;
         /** Lines dropped since the last report. */
         private final AtomicLong dropped = new AtomicLong();
 
@@ -137,7 +137,7 @@ public final class BoundedLogging implements AutoCloseable {
                 Runnable onDropped) {
             this.logger = logger;
             this.output = output;
-            isProcessReserved = ProcessField.isReservedBy(output);
+            reservedFields = new ReservedFields(output);
             setName(output.getName());
             setContext(output.getContext());
             writer = new ThreadPoolExecutor(
@@ -162,9 +162,7 @@ public final class BoundedLogging implements AutoCloseable {
         @Override
         protected void append(ILoggingEvent event) {
             event.prepareForDeferredProcessing();
-            List<KeyValuePair> fields = event.getKeyValuePairs();
-            ILoggingEvent line =
-                    escaped(event, isProcessReserved && fields != null ? ProcessField.renamedIn(fields) : fields);
+            ILoggingEvent line = escaped(event, reservedFields.rename(event.getKeyValuePairs()));
             writer.execute(() -> {
                 try {
                     output.doAppend(line);

@@ -86,7 +86,7 @@ class StandaloneIT {
                 assertThat(line.path("resource").asString()).as(message).isEqualTo("nightly");
                 assertThat(line.path("peer").asString()).as(message).startsWith("127.0.0.1:");
                 assertThat(line.get("session")).as(message).isEqualTo(holder.required("session"));
-                assertThat(line.path("program").asString()).as(message).endsWith("[" + command.pid() + "]");
+                assertThat(line.path("flom_process").asString()).as(message).endsWith("[" + command.pid() + "]");
             }
             assertThat(command.awaitEnd(LIMIT)).isNotZero();
         }

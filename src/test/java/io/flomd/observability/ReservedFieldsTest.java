@@ -2,11 +2,13 @@ package io.flomd.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.AsyncAppender;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.spi.AppenderAttachable;
 import io.flomd.engine.ClientLog;
 import io.flomd.table.model.SessionInfo;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -18,8 +20,8 @@ import org.springframework.mock.env.MockEnvironment;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Tests the name of the client's process in Spring Boot's JSON formats. Log pipelines depend on it. */
-class ProcessFieldTest {
+/** Tests the names of a client's fields in Spring Boot's JSON formats. Log pipelines depend on them. */
+class ReservedFieldsTest {
     private static final String PROCESS = "anna@web1 backup.sh[4711]";
 
     private final LoggerContext context = new LoggerContext();
@@ -27,21 +29,21 @@ class ProcessFieldTest {
     private final MockEnvironment settings = new MockEnvironment();
 
     @Test
-    void isRenamedOnlyInOutputThatReservesItsName() throws InterruptedException {
+    void renamesFieldOnlyInOutputThatUsesItsName() throws InterruptedException {
         ByteArrayOutputStream ecs = addOutput("ecs");
         ByteArrayOutputStream logstash = addOutput("logstash");
         ByteArrayOutputStream gelf = addOutput("gelf");
 
         logAboutClient();
 
-        assertThat(onlyLine(ecs).path("program").asString()).isEqualTo(PROCESS);
+        assertThat(onlyLine(ecs).path("flom_process").asString()).isEqualTo(PROCESS);
         assertThat(onlyLine(ecs).path("message").asString()).isEqualTo("192.0.2.7:4711 is late");
         assertThat(onlyLine(logstash).path("process").asString()).isEqualTo(PROCESS);
         assertThat(onlyLine(gelf).path("_process").asString()).isEqualTo(PROCESS);
     }
 
     @Test
-    void keepsItsNameInEcsIfFieldsHavePrefix() throws InterruptedException {
+    void keepsNamesInEcsIfFieldsHavePrefix() throws InterruptedException {
         settings.setProperty("logging.structured.json.context.prefix", "flom");
         ByteArrayOutputStream ecs = addOutput("ecs");
 
@@ -50,7 +52,37 @@ class ProcessFieldTest {
         assertThat(onlyLine(ecs).at("/flom/process").asString()).isEqualTo(PROCESS);
     }
 
+    @Test
+    void renamesFieldThatUserAddsToEveryMessage() throws InterruptedException {
+        settings.setProperty("logging.structured.json.add.peer", "east");
+        ByteArrayOutputStream logstash = addOutput("logstash");
+
+        logAboutClient();
+
+        assertThat(onlyLine(logstash).path("peer").asString()).isEqualTo("east");
+        assertThat(onlyLine(logstash).path("flom_peer").asString()).isEqualTo("192.0.2.7:4711");
+    }
+
+    @Test
+    void renamesFieldForOutputBehindAnotherAppender() throws InterruptedException {
+        AsyncAppender async = new AsyncAppender();
+        ByteArrayOutputStream ecs = addOutput("ecs", async);
+        async.setContext(context);
+        async.setMaxFlushTime(0);
+        async.start();
+        log.addAppender(async);
+
+        logAboutClient();
+        async.stop();
+
+        assertThat(onlyLine(ecs).path("flom_process").asString()).isEqualTo(PROCESS);
+    }
+
     private ByteArrayOutputStream addOutput(String format) {
+        return addOutput(format, log);
+    }
+
+    private ByteArrayOutputStream addOutput(String format, AppenderAttachable<ILoggingEvent> parent) {
         context.putObject(Environment.class.getName(), settings);
         StructuredLogEncoder encoder = new StructuredLogEncoder();
         encoder.setContext(context);
@@ -62,7 +94,7 @@ class ProcessFieldTest {
         output.setEncoder(encoder);
         output.setOutputStream(bytes);
         output.start();
-        log.addAppender(output);
+        parent.addAppender(output);
         return bytes;
     }
 
