@@ -85,6 +85,7 @@ class StandaloneIT {
                 JsonNode line = awaitLine(message);
                 assertThat(line.path("resource").asString()).as(message).isEqualTo("nightly");
                 assertThat(line.path("peer").asString()).as(message).startsWith("127.0.0.1:");
+                assertThat(line.get("peer")).as(message).isEqualTo(holder.requiredAt("/client/address"));
                 assertThat(line.get("session")).as(message).isEqualTo(holder.required("session"));
                 assertThat(line.path("flom_process").asString()).as(message).endsWith("[" + command.pid() + "]");
             }
