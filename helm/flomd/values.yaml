@@ -99,9 +99,8 @@ discovery:
   # -- Host interface on which to join the group. Set it, because the default is all interfaces, including those of
   # other pods.
   networkInterface: ""
-  # -- Address that replies announce: `interface` (the host's address in each client's network), `hostIP`, or an IP
-  # address or host name. If empty, a new release uses `interface`, unless it has `tokens.existingSecret`. A release
-  # that announces `hostIP` keeps it.
+  # -- Address that replies announce: `hostIP` (the default), `interface` (the host's address in each client's
+  # network), or an IP address or host name.
   advertisedAddress: ""
 
 service:

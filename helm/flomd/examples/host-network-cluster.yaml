@@ -6,6 +6,8 @@ discovery:
   # Give the clients the same name, as ServiceName in flom.conf.
   serviceName: locks.example.com
   networkInterface: eth0
+  # Add this line if the clients cannot reach a host's primary address:
+  # advertisedAddress: interface
 # Run only on hosts that are in the clients' network.
 nodeSelector:
   flomd.io/node: "true"

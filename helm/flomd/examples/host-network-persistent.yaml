@@ -7,6 +7,8 @@ discovery:
   # Give the clients the same name, as ServiceName in flom.conf.
   serviceName: locks.example.com
   networkInterface: eth0
+  # Clients connect to the host's address in their own network, which need not be its primary address.
+  advertisedAddress: interface
 # Pin the pod to one host, because clients may be configured with its address.
 nodeSelector:
   flomd.io/node: "true"

@@ -41,7 +41,7 @@ data:
         operator-token-file: /etc/flomd/tokens/operator-token
       cluster:
         data-directory: /var/lib/flomd/node
-        listen-address: ${FLOMD_HOST_IP}
+        listen-address: ${FLOM_DISCOVERY_ADVERTISED_ADDRESS}
         members:
         - flomd-0=flomd-0.flomd-nodes.locking.svc.cluster.local
         - flomd-1=flomd-1.flomd-nodes.locking.svc.cluster.local
@@ -53,7 +53,6 @@ data:
         unicast-address: 0.0.0.0
         unicast-port: 28015
       discovery:
-        advertised-address: ""
         enabled: true
         service-name: locks.example.com
       http:
@@ -257,7 +256,7 @@ spec:
                 secretKeyRef:
                   key: secret
                   name: flomd-nodes
-            - name: FLOMD_HOST_IP
+            - name: FLOM_DISCOVERY_ADVERTISED_ADDRESS
               valueFrom:
                 fieldRef:
                   fieldPath: status.hostIP

@@ -17,7 +17,6 @@ data:
         unicast-address: 0.0.0.0
         unicast-port: 28015
       discovery:
-        advertised-address: ""
         enabled: true
         service-name: locks.example.com
       http:
@@ -187,7 +186,7 @@ spec:
                 - ALL
             readOnlyRootFilesystem: true
           env:
-            - name: FLOMD_HOST_IP
+            - name: FLOM_DISCOVERY_ADVERTISED_ADDRESS
               valueFrom:
                 fieldRef:
                   fieldPath: status.hostIP

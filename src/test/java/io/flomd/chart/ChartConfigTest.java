@@ -74,10 +74,9 @@ class ChartConfigTest {
     }
 
     @Test
-    void advertisesHostIpWhenSelected(CapturedOutput output) throws Exception {
+    void advertisesHostAddressInHostNetworkMode(CapturedOutput output) throws Exception {
         SystemRequirements.requireInterfaceLo();
-        RenderedChart chart = Chart.renderValues(
-                "discovery: {mode: hostNetwork, serviceName: locks.example.com, advertisedAddress: hostIP}");
+        RenderedChart chart = Chart.render("host-network");
         try (ConfigurableApplicationContext context =
                 ChartService.start(chart, directory, "--flom.network.network-interface=lo")) {
             Environment environment = context.getEnvironment();

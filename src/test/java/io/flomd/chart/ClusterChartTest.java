@@ -85,7 +85,7 @@ class ClusterChartTest {
         assertThat(chart.container().getPorts())
                 .allMatch(port -> port.getContainerPort().equals(port.getHostPort()));
         assertThat(chart.container().getEnv())
-                .filteredOn(variable -> variable.getName().equals("FLOMD_HOST_IP"))
+                .filteredOn(variable -> variable.getName().equals("FLOM_DISCOVERY_ADVERTISED_ADDRESS"))
                 .singleElement()
                 .matches(variable ->
                         variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP"));

@@ -141,6 +141,16 @@ class HelmUpgradeIT {
         }
     }
 
+    /** A script that installs the chart again, for example in a rebuilt cluster, must serve the same clients. */
+    @Test
+    void keepsAnnouncingHostIpAfterReinstallation() {
+        unpackChart(ALWAYS_HOST_IP);
+        Path old = folder.resolve("helm/flomd/examples/host-network-cluster.yaml");
+        assertThat(succeed("helm install flomd helm/flomd -f " + old + OPTIONS))
+                .contains("Replies announce the host IP");
+        assertThat(api.objects().get("StatefulSet/flomd").toString()).contains("FLOM_DISCOVERY_ADVERTISED_ADDRESS");
+    }
+
     /** Deployment scripts name these files, so other values would change what they deploy. */
     @Test
     void releasedExamplesKeepTheirValues() throws IOException {

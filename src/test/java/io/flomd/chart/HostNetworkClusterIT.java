@@ -69,7 +69,7 @@ class HostNetworkClusterIT {
         }
     }
 
-    /** Sends a discovery query recorded from FLoM's client, and checks that each node replies from its own address. */
+    /** Sends a discovery query recorded from FLoM's client, and checks that each node replies with its own address. */
     private void assertEachNodeAdvertisesItsAddress() {
         String query = Transcript.load("discover_wildcard_a_0_0_0_0")
                 .texts(Direction.CLIENT_TO_SERVER)
@@ -85,7 +85,7 @@ class HostNetworkClusterIT {
                 expected.add(
                         address + " <?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\""
                                 + " table=\"" + table + "\" kind=\"cluster\" service=\"locks.example.com\">"
-                                + "<network address=\"\" port=\"" + PORT + "\"/></msg>");
+                                + "<network address=\"" + address + "\" port=\"" + PORT + "\"/></msg>");
             }
             assertThat(probe.text().lines()).containsExactlyInAnyOrderElementsOf(expected);
         }

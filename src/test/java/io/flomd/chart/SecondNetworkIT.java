@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the host networking example on a host whose clients are not in the network of its host IP. */
+/** Runs the host networking examples on a host whose clients are not in the network of its host IP. */
 @Tag("system")
 @Tag("release")
 class SecondNetworkIT {
@@ -40,24 +40,23 @@ class SecondNetworkIT {
 
     @Test
     void clientConnectsToInterfaceThatItsQueryReached() throws IOException {
-        try (PodsOnHosts pods = start("")) {
+        try (PodsOnHosts pods = start("host-network-persistent")) {
             pods.awaitClients();
             assertThat(connectionsOfJob()).contains("10.80.0.1");
         }
     }
 
+    /** The certificate or the firewall of such an installation may allow no other address. */
     @Test
-    void routedClientConnectsToHostIpWhenThatIsAnnounced() throws IOException {
-        try (PodsOnHosts pods = start("hostIP")) {
-            pods.awaitClients();
+    void routedClientConnectsToHostIpWhenValuesSelectNoAddress() throws IOException {
+        try (PodsOnHosts pods = start("host-network")) {
             client.defaultRoute("via", "10.80.0.1");
             assertThat(connectionsOfJob()).contains(pods.addresses()).doesNotContain("10.80.0.1");
         }
     }
 
-    private PodsOnHosts start(String advertised) throws IOException {
-        RenderedChart chart = Chart.renderValues(
-                Chart.values("host-network-persistent").replace("eth0", "eth1\n  advertisedAddress: " + advertised));
+    private PodsOnHosts start(String example) throws IOException {
+        RenderedChart chart = Chart.renderValues(Chart.values(example).replace("eth0", "eth1"));
         return new PodsOnHosts(
                 chart, root, Map.of(), host -> host.connect("eth1", "10.80.0.1/24", client, "eth0", "10.80.0.2/24"));
     }
