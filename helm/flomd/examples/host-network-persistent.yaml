@@ -8,6 +8,7 @@ discovery:
   serviceName: locks.example.com
   networkInterface: eth0
   # Clients connect to the host's address in their own network, which need not be its primary address.
+  # Firewalls must allow that address.
   advertisedAddress: interface
 # Pin the pod to one host, because clients may be configured with its address.
 nodeSelector:

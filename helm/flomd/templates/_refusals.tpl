@@ -73,7 +73,15 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
   {{- end -}}
 {{- end -}}
 {{- with .Values.discovery.advertisedAddress -}}
-  {{- if not (regexMatch "^(interface|hostIP|[-A-Za-z0-9]+([.][-A-Za-z0-9]+)+|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{1,4})$" .) -}}
+  {{- $octet := "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])" -}}
+  {{- $ipv4 := printf "(%s[.]){3}%s" $octet $octet -}}
+  {{- $ipv6 := "([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{1,4}" -}}
+  {{- $hostName := "([-A-Za-z0-9]+[.])+[-0-9]*[A-Za-z][-A-Za-z0-9]*" -}}
+  {{- if regexMatch "^(0[.]0[.]0[.]0|[0:]*:[0:]*)$" . -}}
+    {{- fail (printf "discovery.advertisedAddress: clients cannot connect to %s. Use interface to announce the host's address in each client's network" .) -}}
+  {{- else if regexMatch "^status[.](host|pod)IPs?$" . -}}
+    {{- fail (printf "discovery.advertisedAddress: %s would be announced as a host name. Use hostIP" .) -}}
+  {{- else if not (regexMatch (printf "^(interface|hostIP|%s|%s|%s)$" $ipv4 $ipv6 $hostName) .) -}}
     {{- fail (printf "discovery.advertisedAddress: %q is invalid. Use interface, hostIP, an IP address or a host name with its domain" .) -}}
   {{- else if not (include "flomd.hostNetwork" $) -}}
     {{- fail (printf "discovery.advertisedAddress: %s has no effect without multicast discovery. Set discovery.mode to hostNetwork, or remove the address" .) -}}

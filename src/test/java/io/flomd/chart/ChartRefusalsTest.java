@@ -138,6 +138,11 @@ class ChartRefusalsTest {
             config: {flom: {discovery: {advertised-address: a}}} | config.flom.discovery.advertised-address: cannot be set here; set discovery.advertisedAddress
             discovery: {mode: hostNetwork, advertisedAddress: hostip} | discovery.advertisedAddress: "hostip" is invalid
             discovery: {mode: hostNetwork, advertisedAddress: "192.0.2.1:28015"} | Use interface, hostIP, an IP address or a host name
+            discovery: {mode: hostNetwork, advertisedAddress: "192.0.2.256"} | "192.0.2.256" is invalid
+            discovery: {mode: hostNetwork, advertisedAddress: "192.0.2"} | "192.0.2" is invalid
+            discovery: {mode: hostNetwork, advertisedAddress: "0.0.0.0"} | clients cannot connect to 0.0.0.0. Use interface
+            discovery: {mode: hostNetwork, advertisedAddress: "::"} | clients cannot connect to ::. Use interface
+            discovery: {mode: hostNetwork, advertisedAddress: "status.hostIP"} | status.hostIP would be announced as a host name. Use hostIP
             discovery: {advertisedAddress: hostIP} | discovery.advertisedAddress: hostIP has no effect
             cluster: {paused: true, nodes: 1} | cluster.paused: true is allowed only for a persistent single server
             cluster: {paused: true, enabled: true} | cluster.paused: true is allowed only for a persistent single server
