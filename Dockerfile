@@ -44,7 +44,7 @@ COPY --from=build /build/target/flom.jar target/
 RUN bash src/build/flom-tarball.sh
 
 FROM ${RUN_IMAGE}
-ARG VERSION=1.3.0
+ARG VERSION=2.0.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="flomd" \
       org.opencontainers.image.description="A distributed lock manager that speaks the FLoM wire protocol" \

@@ -12,7 +12,7 @@
 
   <groupId>io.flomd</groupId>
   <artifactId>flomd</artifactId>
-  <version>1.3.0</version>
+  <version>2.0.0</version>
   <name>flomd</name>
   <description>A distributed lock manager that speaks the FLoM wire protocol</description>
   <licenses>
@@ -31,7 +31,7 @@
   <properties>
     <java.version>17</java.version>
     <!-- The timestamp in all built files. It is fixed so that builds are reproducible; each release updates it. -->
-    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-04T00:00:00Z</project.build.outputTimestamp>
     <!-- Placeholders for what Maven Central and Debian require. Whoever publishes flomd sets them: see src/docs/development/releasing.md. -->
     <flomd.url>https://example.com/flomd</flomd.url>
     <flomd.maintainer.name>Unnamed maintainer</flomd.maintainer.name>

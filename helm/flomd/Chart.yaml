@@ -3,8 +3,8 @@ name: flomd
 description: A distributed lock manager for jobs, scripts and services, compatible with FLoM clients
 type: application
 # Both must equal the project's version, which ChartValuesTest checks.
-version: 1.3.0
-appVersion: 1.3.0
+version: 2.0.0
+appVersion: 2.0.0
 # preStop.sleep requires Kubernetes 1.30.
 kubeVersion: ">=1.30.0-0"
 keywords:

@@ -18,7 +18,7 @@
       <!-- Brings in the starter and the client. Real applications give it the scope test. -->
       <groupId>io.flomd</groupId>
       <artifactId>flomd-spring-boot-test</artifactId>
-      <version>1.3.0</version>
+      <version>2.0.0</version>
     </dependency>
   </dependencies>
 </project>

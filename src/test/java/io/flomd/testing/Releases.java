@@ -3,10 +3,10 @@ package io.flomd.testing;
 /** Names the releases from which the upgrade tests start. */
 public final class Releases {
     /** The commit of the latest release. */
-    public static final String LATEST = "b342fa7";
+    public static final String LATEST = "7d5adb1";
 
     /** The highest table level of the latest release. The current build supports the same one or a higher one. */
-    public static final int LATEST_TABLE_LEVEL = 6;
+    public static final int LATEST_TABLE_LEVEL = 7;
 
     /** The commit of 1.1.0, the last release without promises and scheduled jobs. */
     public static final String OF_TABLE_LEVEL_5 = "72a7151";
