@@ -10,6 +10,6 @@ npm ci --prefix "$tools" --ignore-scripts --no-audit --no-fund --silent
 "$tools/node_modules/.bin/tsc" -p src/build/console
 "$tools/node_modules/.bin/eslint" -c src/build/console/eslint.config.js src/main/resources/static
 
-shellcheck --severity=warning .ci/* src/build/*.sh src/main/scripts/* src/test/scripts/* src/clients/check.sh src/clients/tests/programs/*.sh
+shellcheck --severity=warning .ci/* src/build/*.sh src/main/scripts/* src/test/scripts/*.sh src/clients/check.sh src/clients/tests/programs/*.sh
 # Neither says by its first line that it is for bash. What the second reads and does not need has a name, too.
 shellcheck --severity=warning --shell=bash --exclude=SC2034 src/main/completions/flom helm/flomd/files/*.sh

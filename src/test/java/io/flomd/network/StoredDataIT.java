@@ -4,20 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.testing.ChangedSource.Change;
 import io.flomd.testing.SystemRequirements;
-import java.io.Reader;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -31,16 +35,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("system")
 @Tag("together")
 class StoredDataIT {
-    private static final Path FORMATS = Path.of("src/test/resources/formats");
-    /**
-     * Whether to test every data set at every age. By default, the test opens the data of a single node of each
-     * release, and that of three nodes of each release from table level 5 on.
-     */
+    /** Whether to test every sample at every age. By default, the test opens one snapshot of each release. */
     private static final boolean ALL = Boolean.getBoolean("formats.all");
 
     private static final List<String> BEFORE_TABLE_LEVEL_5 = List.of("b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b");
-    /** These releases also have a persistent single server. */
-    private static final List<String> FROM_TABLE_LEVEL_5 = List.of("72a7151", "b342fa7");
+    private static final String SEVERAL_LOCKS = "several-locks";
 
     private static final Duration SOON = Duration.ofDays(1);
     /** An age that exceeds the resources' lifespan of 24 days. */
@@ -71,48 +70,80 @@ class StoredDataIT {
                         "$.plusMillis(Long.getLong(\"" + AHEAD + "\"))")));
     }
 
-    static Stream<Arguments> data() {
-        Set<String> usual = Set.of(
-                "b0aaaf1/one-crashed" + SOON,
-                "3db6ca8/one-stopped" + LATE,
-                "a51e15c/one-crashed" + LATE,
-                "14b7b1b/one-stopped" + LATE,
-                "72a7151/single-crashed" + LATE,
-                "72a7151/three-crashed" + SOON,
-                "b342fa7/single-stopped" + SOON,
-                "b342fa7/three-crashed" + SOON);
-        return Stream.concat(
-                        names(BEFORE_TABLE_LEVEL_5, "one", "three"),
-                        names(FROM_TABLE_LEVEL_5, "single", "one", "three"))
-                .flatMap(data -> Stream.of(SOON, LATE)
-                        .filter(age -> ALL || usual.contains(data + age))
-                        .map(age -> Arguments.of(data, age)));
-    }
-
-    private static Stream<String> names(List<String> releases, String... layouts) {
-        return releases.stream()
-                .flatMap(release -> Stream.of(layouts).map(layout -> release + "/" + layout))
-                .flatMap(name -> Stream.of(name + "-crashed", name + "-stopped"));
-    }
-
-    @ParameterizedTest(name = "{0} after {1}")
-    @MethodSource("data")
-    void restoresResourcesAndLeasesStoredByEarlierRelease(String name, Duration age) throws Exception {
-        Commands.run(List.of("tar", "xzf", FORMATS.resolve(name + ".tar.gz").toString(), "-C", root.toString()));
-        try (Reader in = Files.newBufferedReader(FORMATS.resolve(name + ".expected"))) {
-            was.load(in);
+    static Stream<Arguments> data() throws IOException {
+        if (ALL) {
+            return StoredSample.all().stream()
+                    .filter(sample -> !sample.name().startsWith(SEVERAL_LOCKS))
+                    .flatMap(sample -> Stream.of(Arguments.of(sample, SOON), Arguments.of(sample, LATE)));
         }
+        return Stream.of(
+                Arguments.of(new StoredSample("b0aaaf1", "one-crashed"), SOON),
+                Arguments.of(new StoredSample("3db6ca8", "one-crashed-snapshot"), LATE),
+                Arguments.of(new StoredSample("a51e15c", "one-crashed-snapshot"), SOON),
+                Arguments.of(new StoredSample("14b7b1b", "three-stopped-snapshot"), LATE),
+                Arguments.of(new StoredSample("72a7151", "single-stopped-snapshot"), LATE),
+                Arguments.of(new StoredSample("b342fa7", "single-stopped-snapshot"), SOON),
+                Arguments.of(new StoredSample("7d5adb1", "three-crashed"), SOON));
+    }
+
+    static Stream<Arguments> severalLocks() {
+        StoredSample log = new StoredSample("a51e15c", SEVERAL_LOCKS + "-log");
+        StoredSample snapshot = new StoredSample("a51e15c", SEVERAL_LOCKS + "-snapshot");
+        return Stream.of(
+                        Arguments.of(log, true),
+                        Arguments.of(snapshot, false),
+                        Arguments.of(log, false),
+                        Arguments.of(snapshot, true))
+                .limit(ALL ? 4 : 2);
+    }
+
+    @Test
+    void everyReleaseHasSamplesWithAndWithoutSnapshot() throws IOException {
+        Map<String, Set<Boolean>> kinds = new TreeMap<>();
+        for (StoredSample sample : StoredSample.all()) {
+            sample.extractTo(Files.createTempDirectory(root, "sample"));
+            kinds.computeIfAbsent(sample.release(), release -> new HashSet<>()).add(sample.hasSnapshot());
+        }
+        assertThat(kinds)
+                .isNotEmpty()
+                .allSatisfy((release, found) -> assertThat(found).as(release).containsOnly(true, false));
+    }
+
+    @ParameterizedTest(name = "{0}, released one by one: {1}")
+    @MethodSource("severalLocks")
+    void keepsSeveralLocksOfTableLevel3UntilTheyAreReleasedOrTheirLeaseEnds(StoredSample sample, boolean releases)
+            throws IOException {
+        try (StoredNodes started = open(sample, SOON)) {
+            StoredSeveralLocks locks = new StoredSeveralLocks(started, was);
+            locks.requireStoredState();
+            if (releases) {
+                locks.requireCleanRelease();
+            } else {
+                locks.requireCleanEndOfLease();
+            }
+        }
+    }
+
+    private StoredNodes open(StoredSample sample, Duration age) throws IOException {
+        sample.extractTo(root);
+        was.putAll(sample.expected());
         Duration ahead = Duration.between(
                 Instant.now(), Instant.ofEpochMilli(Long.parseLong(was("made"))).plus(age));
         List<String> jvm = new ArrayList<>(List.of("-D" + AHEAD + "=" + ahead.toMillis()));
         jvm.addAll(build);
+        return new StoredNodes(root, jvm);
+    }
+
+    @ParameterizedTest(name = "{0} after {1}")
+    @MethodSource("data")
+    void restoresResourcesAndLeasesStoredByEarlierRelease(StoredSample sample, Duration age) throws Exception {
         long startNanos = System.nanoTime();
-        try (StoredNodes started = new StoredNodes(root, jvm)) {
+        try (StoredNodes started = open(sample, age)) {
             nodes = started.sockets();
             if (was.containsKey("jobs")) {
                 StoredJobs jobs = new StoredJobs(started);
                 jobs.requireRuns(was("jobs"), age);
-                if (name.endsWith("stopped")) {
+                if (sample.wasStopped()) {
                     jobs.requirePromises(startNanos);
                 } else {
                     jobs.requireLeaseWithoutPromise();
@@ -122,15 +153,14 @@ class StoredDataIT {
                 requireLease(started);
                 // From table level 5 on, a keep time also runs while no node is running.
                 assertThat(KnownResources.isBusy(nodes.get(0), "/kept"))
-                        .isEqualTo(age.equals(SOON)
-                                || BEFORE_TABLE_LEVEL_5.stream().anyMatch(name::startsWith));
+                        .isEqualTo(age.equals(SOON) || BEFORE_TABLE_LEVEL_5.contains(sample.release()));
             }
             resources = new KnownResources(Long.parseLong(was("token")));
             requireElement("nosuch", null);
             // The lifespan of an unused resource counts from its last use. If the resource was locked when the nodes
             // crashed, its lifespan counts from the restart of the nodes.
             requireUnused(age.equals(SOON));
-            requireHeld(age.equals(SOON) || name.endsWith("crashed"));
+            requireHeld(age.equals(SOON) || !sample.wasStopped());
         }
     }
 

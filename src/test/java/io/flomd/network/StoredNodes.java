@@ -74,6 +74,11 @@ final class StoredNodes implements AutoCloseable {
                 .toList();
     }
 
+    /** Sends a DELETE request to the first node. Fails the test unless it succeeds. */
+    void delete(String path, String header) {
+        host.run("curl", "-sS", "--fail-with-body", "-XDELETE", "-H", header, "127.0.0.1:" + FIRST_HTTP_PORT + path);
+    }
+
     /** Returns the Unix domain sockets on which the nodes accept clients. */
     List<Path> sockets() {
         return sockets;
