@@ -20,7 +20,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.FileSystemResource;
 
 /**
- * Every type, option, meter and setting of an earlier release still exists, so programs written against it keep
+ * Every supported type, option, meter and setting of the latest release still exists, so programs written against it keep
  * working.
  */
 class BackwardCompatibilityTest {
@@ -33,14 +33,9 @@ class BackwardCompatibilityTest {
     private static final Pattern DUTY = Pattern.compile("(\\S+)\\.\\w+ is to be implemented");
     private static final Pattern REQUIRED = Pattern.compile("(\\S+ \\S+) \\?(\\S+) is required");
 
-    static List<Release> releases() {
-        return Release.all();
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void librariesStayCompatibleWithReleasedApi(Release release) throws Exception {
-        compare(release, "libraries.txt", Today.libraries(), BackwardCompatibilityTest::breaksCallers);
+    @Test
+    void librariesStayCompatibleWithReleasedApi() throws Exception {
+        compare("libraries.txt", Today.libraries(), BackwardCompatibilityTest::breaksCallers);
     }
 
     private static boolean breaksCallers(String line, Set<String> released) {
@@ -54,27 +49,23 @@ class BackwardCompatibilityTest {
                 || (duty.matches() && released.contains(duty.group(1)));
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void cliOptionsStayBackwardCompatible(Release release) {
-        compare(release, "command.txt", Today.command(), (line, released) -> false);
+    @Test
+    void cliOptionsStayBackwardCompatible() throws IOException {
+        compare("command.txt", Today.command(), (line, released) -> false);
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void metersKeepNamesAndLabelsOfEarlierReleases(Release release) {
-        compare(release, "meters.txt", Today.meters(), (line, released) -> false);
+    @Test
+    void metersKeepNamesAndLabelsOfLatestRelease() throws IOException {
+        compare("meters.txt", Today.meters(), (line, released) -> false);
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void keepsSettingNamesAndDefaultsOfEarlierReleases(Release release) throws IOException {
+    @Test
+    void keepsSettingNamesAndDefaultsOfLatestRelease() throws IOException {
         String file = "application.yml";
-        release.lines(file, Files.readAllLines(Path.of(file)));
-        Set<String> missing = Today.settings(new FileSystemResource(release.file(file)));
+        Set<String> missing = Today.settings(new FileSystemResource(Release.settings()));
         assertThat(missing).hasSizeGreaterThan(20);
         missing.removeAll(Today.settings(new ClassPathResource(file)));
-        ChangedOnPurpose.isAll(release, file, missing);
+        ChangedOnPurpose.isAll(file, missing);
     }
 
     /** An addition to the API can break callers only if it extends a type that already existed in the release. */
@@ -109,15 +100,15 @@ class BackwardCompatibilityTest {
     }
 
     /** @param breaks tests whether a line that was added after the release breaks programs written for that release */
-    static void compare(Release release, String file, Set<String> today, BiPredicate<String, Set<String>> breaks) {
-        Set<String> released = new HashSet<>(release.lines(file, today));
+    static void compare(String file, Set<String> today, BiPredicate<String, Set<String>> breaks) throws IOException {
+        Set<String> released = new HashSet<>(Files.readAllLines(Release.recorded(file, today)));
         assertThat(released).hasSizeGreaterThan(10);
         List<String> missing = new ArrayList<>(released);
         missing.removeAll(today);
         today.stream()
                 .filter(line -> !released.contains(line) && breaks.test(line, released))
                 .forEach(line -> missing.add("+ " + line));
-        ChangedOnPurpose.isAll(release, file, missing);
+        ChangedOnPurpose.isAll(file, missing);
     }
 
     /**

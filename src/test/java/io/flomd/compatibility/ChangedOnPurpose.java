@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /**
  * The deliberate breaking changes, as listed in {@code changed.txt}.
  *
- * <p>Each line names a release, one of its recorded files, and the line of that file that no longer holds. A trailing
+ * <p>Each line names the recorded release, one of its recorded files, and the line of that file that no longer holds. A trailing
  * {@code …} matches any text. A line that starts with {@code #} quotes the row of upgrading.md that explains the lines
  * after it.
  */
@@ -27,12 +27,12 @@ final class ChangedOnPurpose {
     private ChangedOnPurpose() {}
 
     /**
-     * Asserts that upgrading.md explains every incompatible difference from a release's recorded file: each line that
+     * Asserts that upgrading.md explains every incompatible difference from the release's recorded file: each line that
      * is now missing, and each added line that breaks callers.
      */
-    static void isAll(Release release, String file, Collection<String> missing) {
+    static void isAll(String file, Collection<String> missing) {
         List<String> unexplained = new ArrayList<>(missing);
-        String prefix = release + " " + file + " ";
+        String prefix = Release.COMMIT + " " + file + " ";
         for (String line : lines()) {
             if (line.startsWith(prefix)) {
                 String changed = line.substring(prefix.length());
@@ -42,9 +42,9 @@ final class ChangedOnPurpose {
         }
         assertThat(new TreeSet<>(unexplained))
                 .as(
-                        "'Programs written against an earlier release run': these lines of %s do not hold any more, or (+) are new and break its programs."
-                                + " Bring back what was there, beside what is new. What was changed for safety has a row in %s and its lines in %s",
-                        release.file(file), PAGE, FILE)
+                        "These lines of %s no longer hold, or (+) are new and break programs of that release."
+ + " Restore them, or give the change a row in %s and list its lines in %s",
+Release.file(file), PAGE, FILE)
                 .isEmpty();
     }
 
@@ -54,13 +54,13 @@ final class ChangedOnPurpose {
                 : line.equals(changed);
     }
 
-    /** Returns the rows and list items that changed.txt quotes, but that are missing from the pages on upgrading. */
+    /** Returns the rows that changed.txt quotes, but that are missing from upgrading.md. */
     static List<String> rowsWithoutPage() {
-        String page = read(PAGE) + read(PAGE.resolveSibling("upgrading-from-0.x.md"));
+        String page = read(PAGE);
         return lines().stream()
                 .filter(line -> line.startsWith("# "))
                 .map(line -> line.substring(2))
-                .filter(row -> !page.contains("\n| " + row + " |") && !page.contains("\n* " + row))
+                .filter(row -> !page.contains("\n| " + row + " |"))
                 .toList();
     }
 

@@ -47,7 +47,8 @@ class LibraryJarsIT {
                 .contains("io.flomd.spring.FlomHealthBoot3AutoConfiguration");
         Set<String> otherPackages = new TreeSet<>();
         types.forEach(type -> otherPackages.add(type.split("\\.", -1)[2]));
-        otherPackages.removeAll(PublicApi.PACKAGES);
+        otherPackages.removeAll(SupportedTypes.CLIENT_PACKAGES);
+        otherPackages.removeAll(List.of("spring", "embedded"));
         otherPackages.removeAll(SERVICE);
         otherPackages.removeAll(INTERNAL);
         // Only the deprecated package "lock" may remain. Its types are already checked, because signatures in the API

@@ -1,69 +1,79 @@
 package io.flomd.compatibility;
 
+import io.flomd.testing.Releases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The recorded interfaces of a release. The files in its folder are written once, with {@code -Drelease=COMMIT}, and
- * never changed.
- *
- * @param commit the first seven digits of the released commit
+ * The recorded interfaces of the latest release. The files in its folder are written once, with
+ * {@code -Drelease=COMMIT}, and never changed.
  */
-record Release(String commit) {
+public final class Release {
     static final Path FOLDERS = Path.of("src/test/resources/api");
 
-    private static final String NEW = System.getProperty("release", "");
+    /** The first seven digits of the released commit. */
+    static final String COMMIT = System.getProperty("release", Releases.LATEST);
 
-    static List<Release> all() {
-        try (Stream<Path> folders = Files.list(FOLDERS)) {
-            List<Release> releases = new ArrayList<>(folders.filter(Files::isDirectory)
-                    .map(folder -> new Release(
-                            Objects.requireNonNull(folder.getFileName()).toString()))
-                    .toList());
-            Release made = new Release(NEW);
-            if (!NEW.isEmpty() && !releases.contains(made)) {
-                releases.add(made);
-            }
-            return releases;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static final boolean IS_BEING_RECORDED = System.getProperty("release") != null;
+
+    /** A program that was compiled against the release's client library, and what it printed with that release. */
+    public record Program(String name, String output) {
+        /** Returns the command that runs the program with this library against a server on this host. */
+        public List<String> command(Path library, int port) {
+            return List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-cp",
+                    file("programs.jar") + ":" + library,
+                    name,
+                    "127.0.0.1",
+                    Integer.toString(port));
+        }
+
+        @Override
+        public String toString() {
+            return name;
         }
     }
 
-    Path file(String name) {
-        return FOLDERS.resolve(commit).resolve(name);
+    private Release() {}
+
+    static Path file(String name) {
+        return FOLDERS.resolve(COMMIT).resolve(name);
     }
 
-    /** Returns whether this release is being recorded and does not have the file yet. */
-    boolean lacks(String name) {
-        return commit.equals(NEW) && Files.notExists(file(name));
+    /** Returns the programs that src/test/scripts/released-programs.sh has compiled and run. */
+    public static List<Program> programs() throws IOException {
+        return Stream.of(Files.readString(file("programs.txt")).split("(?m)^# "))
+                .skip(1)
+                .map(part -> part.split("\n", 2))
+                .map(part -> new Program(part[0], part[1]))
+                .toList();
     }
 
     /**
-     * Returns the lines of a recorded file. If this release is being recorded and the file does not exist yet, the
-     * method first creates it from the lines of the current build.
+     * Returns a recorded file. If the release is being recorded and the file does not exist yet, the method first
+     * creates it from the lines of the current build.
      */
-    List<String> lines(String name, Collection<String> currentLines) {
+    static Path recorded(String name, Collection<String> currentLines) {
         try {
-            if (lacks(name)) {
+            if (IS_BEING_RECORDED && Files.notExists(file(name))) {
                 Files.createDirectories(file("."));
                 Files.write(file(name), currentLines);
             }
-            return Files.readAllLines(file(name));
+            return file(name);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    @Override
-    public String toString() {
-        return commit;
+    /** Returns the release's default settings. */
+    static Path settings() throws IOException {
+        return recorded("application.yml", Files.readAllLines(Path.of("application.yml")));
     }
 }

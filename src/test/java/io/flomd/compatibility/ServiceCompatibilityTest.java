@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,18 +37,13 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The service starts with the application.yml of each release, and that release's HTTP requests and command lines still
+ * The service starts with the application.yml of the latest release, and that release's HTTP requests and command lines still
  * get the same results.
  */
-@ParameterizedClass
-@MethodSource("releases")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServiceCompatibilityTest {
     private static final String COMMAND_LINES = "command-lines.txt";
     private static final Pattern WORD = Pattern.compile("(?:'[^']*'|[^' ])+");
-
-    @Parameter
-    Release release;
 
     private ConfigurableApplicationContext service;
     private InetSocketAddress locks;
@@ -55,16 +52,11 @@ class ServiceCompatibilityTest {
     @TempDir
     private Path folder;
 
-    static List<Release> releases() {
-        return Release.all();
-    }
-
-    @BeforeParameterizedClassInvocation
-    void start() {
-        Path file = release.lacks("application.yml") ? Path.of("application.yml") : release.file("application.yml");
+    @BeforeAll
+    void start() throws IOException {
         service = new SpringApplication(FlomApplication.class)
                 .run(
-                        "--spring.config.additional-location=" + file.toUri(),
+                        "--spring.config.additional-location=" + Release.settings().toUri(),
                         "--flom.daemon.unicast-port=0",
                         "--flom.daemon.multicast-port=0",
                         "--server.port=0");
@@ -72,15 +64,15 @@ class ServiceCompatibilityTest {
         http = URI.create("http://127.0.0.1:" + service.getEnvironment().getProperty("local.server.port"));
     }
 
-    @AfterParameterizedClassInvocation
+    @AfterAll
     void stop() {
         service.close();
     }
 
     @Test
-    void httpRoutesStillReturnEveryFieldOfEarlierRelease() throws IOException, InterruptedException {
+    void httpRoutesStillReturnEveryFieldOfLatestRelease() throws IOException, InterruptedException {
         BackwardCompatibilityTest.compare(
-                release, "http.txt", Today.routes(http, locks), BackwardCompatibilityTest::asksForMore);
+                "http.txt", Today.routes(http, locks), BackwardCompatibilityTest::asksForMore);
     }
 
     /**
@@ -97,24 +89,11 @@ class ServiceCompatibilityTest {
             holder.acquire(LockRequest.of("busy"));
             holder.acquire(LockRequest.of("read").withMode(LockMode.PR));
             holder.acquire(LockRequest.of("/tree/branch"));
-            for (String arguments : commandLines()) {
-                today.add(run(arguments));
+            for (String line : Files.readAllLines(Release.file(COMMAND_LINES))) {
+                today.add(run(line.split(" \\| ", 3)[2]));
             }
         }
-        BackwardCompatibilityTest.compare(release, COMMAND_LINES, today, (line, released) -> false);
-    }
-
-    /**
-     * Returns the command lines that were recorded for this release. While a new release is being recorded, returns the
-     * command lines of all earlier releases instead.
-     */
-    private Set<String> commandLines() {
-        return (release.lacks(COMMAND_LINES) ? Release.all() : List.of(release))
-                .stream()
-                        .filter(one -> !one.lacks(COMMAND_LINES))
-                        .flatMap(one -> one.lines(COMMAND_LINES, List.of()).stream())
-                        .map(line -> line.split(" \\| ", 3)[2])
-                        .collect(Collectors.toCollection(LinkedHashSet::new));
+        BackwardCompatibilityTest.compare(COMMAND_LINES, today, (line, released) -> false);
     }
 
     private String run(String line) throws IOException {

@@ -1,7 +1,6 @@
 package io.flomd.compatibility;
 
 import io.flomd.cli.CommandRun;
-import io.flomd.client.FlomClient;
 import io.flomd.flomconf.FlomConfKey;
 import io.flomd.observability.LockMeters;
 import io.flomd.observability.MetricsPageTest;
@@ -13,7 +12,6 @@ import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -35,17 +33,9 @@ final class Today {
 
     private Today() {}
 
-    /** Public types and methods of the libraries. */
-    static Set<String> libraries() throws URISyntaxException {
-        return PublicApi.of(classes(), FlomClient.class.getClassLoader());
-    }
-
-    static Path classes() throws URISyntaxException {
-        return Path.of(FlomClient.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
+    /** Returns the supported types of the libraries, with their members. */
+    static Set<String> libraries() throws IOException, URISyntaxException, ClassNotFoundException {
+        return PublicApi.of(SupportedTypes.all());
     }
 
     /** Returns the options of the command and the keys of its configuration file. */

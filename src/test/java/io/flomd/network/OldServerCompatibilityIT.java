@@ -3,103 +3,177 @@ package io.flomd.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.cli.CommandRun;
+import io.flomd.compatibility.Release;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.Releases;
+import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs the current client library against the server of each earlier release, and checks that it behaves like the
- * library of that release. There is one exception: if an old server cannot handle a request safely, the current library
- * must refuse the request.
+ * Runs today's clients against the server of the latest release, and the clients of that release against today's
+ * server. The programs and examples are always those of the release.
  */
 @Tag("system")
 @Tag("release")
 @Tag("together")
+@ParameterizedClass
+@EnumSource(OldServerCompatibilityIT.Old.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OldServerCompatibilityIT {
-    private static final Path RELEASES = Path.of("src/test/resources/api");
-    private static final Path LIBRARY = Path.of("target", "flomd-client.jar");
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
-    private static final String WORKS_UNDER_A_LOCK = "Options";
-    /** The release whose library offered requests under another lock before its server had child locks. */
-    private static final String WITHOUT_CHILD_LOCKS = "a51e15c";
+    /** The address in those examples that do not leave it to {@code FLOM_URL}. */
+    private static final String EXAMPLE_URL = "http://localhost:8080";
 
-    @ParameterizedTest
-    @ValueSource(strings = {"90356f7", "b0aaaf1", "3db6ca8", "a51e15c", "14b7b1b", "72a7151", "b342fa7"})
-    void currentLibraryWorksWithServerOfEarlierRelease(String release) throws IOException {
-        int port = FreePorts.one();
+    /** The side that belongs to the latest release. */
+    enum Old {
+        SERVER,
+        CLIENTS
+    }
+
+    @Parameter
+    Old old;
+
+    @TempDir
+    private Path folder;
+
+    /** The project folders of the release, and of the build whose clients run. */
+    private Path release;
+
+    private Path clients;
+    private int port;
+    private String url;
+    private RunningProcess server;
+
+    @BeforeParameterizedClassInvocation
+    void start() {
+        release = OtherBuilds.earlierCheckout(Releases.LATEST);
+        clients = old == Old.CLIENTS ? release : Path.of("").toAbsolutePath();
+        port = FreePorts.one();
+        int httpPort = FreePorts.one();
+        url = "http://127.0.0.1:" + httpPort;
         List<String> command = new ArrayList<>(List.of(Jvm.program()));
         command.addAll(Jvm.SHORT_LIVED);
-        command.addAll(OtherBuilds.earlier(release));
-        command.addAll(
-                List.of("--server.port=0", "--flom.discovery.enabled=false", "--flom.daemon.unicast-port=" + port));
-        try (RunningProcess server = RunningProcess.start(release, command)) {
-            await("a server that listens: " + release)
-                    .atMost(START_LIMIT)
-                    .until(() -> !server.isAlive() || isListening(port));
-            assertThat(server.isAlive()).as(server::text).isTrue();
-            CommandRun job = CommandRun.at(port, "-r", "/nightly", "--once-per=day", "true");
-            if (Files.readString(RELEASES.resolve(release).resolve("command.txt"))
-                    .contains("--once-per")) {
-                assertThat(job.exitStatus()).as(job.err()).isZero();
-            } else {
-                assertThat(job.exitStatus()).isEqualTo(99);
-                assertThat(job.err()).containsAnyOf("requires flomd 1.2.0", "leases");
-            }
-            // The file lists each program, followed by its output with the library of that release.
-            for (String recorded : Files.readString(RELEASES.resolve(release).resolve("programs.txt"))
-                    .split("(?m)^# ")) {
-                if (!recorded.isEmpty()) {
-                    String name = recorded.lines().findFirst().orElseThrow();
-                    if (name.equals(WORKS_UNDER_A_LOCK) && release.equals(WITHOUT_CHILD_LOCKS)) {
-                        requireRefusal(release, recorded, port);
-                    } else {
-                        assertThat(name + "\n" + Commands.run(command(release, name, port)))
-                                .isEqualTo(recorded);
-                    }
-                }
-            }
+        command.addAll(old == Old.SERVER ? OtherBuilds.earlier(Releases.LATEST) : PackagedService.arguments());
+        command.addAll(List.of(
+                "--server.port=" + httpPort, "--flom.discovery.enabled=false", "--flom.daemon.unicast-port=" + port));
+        server = RunningProcess.start("server", command);
+        HttpClient http = HttpClient.newHttpClient();
+        HttpRequest readiness = HttpRequest.newBuilder(URI.create(url + "/actuator/health/readiness")).build();
+        await("a server that is ready")
+                .atMost(START_LIMIT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> !server.isAlive()
+                        || http.send(readiness, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
+        assertThat(server.isAlive()).as(server::text).isTrue();
+    }
+
+    @AfterParameterizedClassInvocation
+    void stop() {
+        server.close();
+    }
+
+    @Test
+    void javaProgramsPrintTheirRecordedOutput() throws IOException {
+        assertThat(Release.programs()).isNotEmpty();
+        for (Release.Program program : Release.programs()) {
+            assertThat(Commands.run(program.command(clients.resolve("target/flomd-client.jar"), port)))
+                    .as(program.name())
+                    .isEqualTo(program.output());
         }
     }
 
-    private static boolean isListening(int port) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return socket.isConnected();
-        } catch (IOException notYet) {
-            return false;
-        }
+    @Test
+    void commandLocksAndReserves() {
+        assertThat(flom(0, "-r /from -r /to -l PR -- printenv FLOM_RESOURCE_2")).isEqualTo("/to\n");
+        String key = flom(0, "-r /prod --take=5m --reason=deployment").strip();
+        assertThat(flom(98, "-r /prod/db -o 0 -- true")).contains("deployment");
+        assertThat(flom(0, "--show --show-url=" + url)).contains("/prod", "deployment");
+        assertThat(flom(0, "-r /prod/db --under=" + key + " -- echo migrated")).isEqualTo("migrated\n");
+        flom(0, "--extend=" + key + "=1m");
+        flom(0, "--release-key=" + key);
+        flom(0, "-r /prod -o 1m --lease -- true");
     }
 
-    /**
-     * Checks that the program prints its recorded output until it makes a nested lock request. The library must refuse
-     * that request with an explanation.
-     */
-    private static void requireRefusal(String release, String recorded, int port) {
-        try (RunningProcess program = RunningProcess.start(release, command(release, WORKS_UNDER_A_LOCK, port))) {
-            assertThat(program.awaitEnd(START_LIMIT)).isNotZero();
-            assertThat(program.text())
-                    .contains(recorded.lines().skip(1).limit(5).toList())
-                    .contains("runs FLoM or an earlier release", "for a request under another lock");
-        }
+    @Test
+    void commandRunsAndListsScheduledJobs() {
+        String job = "-r /import --once-per=day --run-id=one ";
+        flom(1, job + "-- false");
+        flom(93, job + "-- true");
+        assertThat(flom(93, "--jobs --failing --show-url=" + url)).contains("/import");
+        assertThat(flom(0, job + "--retries=1 --retry-after=100ms -- echo repeated")).contains("repeated");
+        assertThat(flom(0, job + "-- echo again")).doesNotContain("again");
     }
 
-    private static List<String> command(String release, String program, int port) {
-        return List.of(
-                Jvm.program(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                RELEASES.resolve(release).resolve("programs.jar") + ":" + LIBRARY,
-                program,
-                "127.0.0.1",
-                Integer.toString(port));
+    @Test
+    void pythonClientRunsTheExamplesOfItsPage() throws IOException {
+        SystemRequirements.requirePrograms("python3");
+        String path = "PYTHONPATH=" + clients.resolve("src/clients/python/src");
+        assertExamplesRun("python", "python", "example.py", List.of(path, "python3", "-B"));
+    }
+
+    @Test
+    void nodeClientRunsTheExamplesOfItsPage() throws IOException {
+        SystemRequirements.requirePrograms("node");
+        Path modules = Files.createDirectory(folder.resolve("node_modules"));
+        Files.createSymbolicLink(modules.resolve("flomd"), clients.resolve("src/clients/node"));
+        assertExamplesRun("node", "js", "example.mjs", List.of("node"));
+    }
+
+    private void assertExamplesRun(String client, String language, String file, List<String> interpreter)
+            throws IOException {
+        String page = Files.readString(release.resolve("src/clients/" + client + "/README.md"));
+        List<String> examples = Pattern.compile("(?s)```" + language + "\n(.*?)```")
+                .matcher(page)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        StringBuilder output = new StringBuilder();
+        for (String example : examples) {
+            // Both pages have a job with this name, and only the first caller would run it.
+            String source = example.replace(EXAMPLE_URL, url).replace("/nightly", "/nightly-" + client);
+            List<String> command = new ArrayList<>(List.of("env", "FLOM_URL=" + url));
+            command.addAll(interpreter);
+            command.add(Files.writeString(folder.resolve(file), source).toString());
+            output.append(Commands.run(command));
+        }
+        assertThat(output)
+                .contains(
+                        "writing the report with fencing token",
+                        "nobody else is changing this order",
+                        "both locks or neither",
+                        "testing on pixel",
+                        "once a day, in one worker");
+    }
+
+    /** Runs the command, checks its exit status and returns its output. */
+    private String flom(int status, String arguments) {
+        List<String> command = new ArrayList<>(List.of(Jvm.program()));
+        command.addAll(Jvm.SHORT_LIVED);
+        command.addAll(List.of("-jar", clients.resolve("target/flom.jar").toString()));
+        command.addAll(List.of(("-a 127.0.0.1 -d 0 -p " + port + " " + arguments).split(" ")));
+        Commands.Result result = Commands.attempt(command);
+        assertThat(result.status()).as("%s: %s", arguments, result.output()).isEqualTo(status);
+        return result.output();
     }
 }

@@ -36,6 +36,11 @@ public final class OtherBuilds {
         return run(earlierJar(commit));
     }
 
+    /** Returns the sources of an earlier commit, with its jars in {@code target}. */
+    public static Path earlierCheckout(String commit) {
+        return earlierJar(commit).resolveSibling("checkout");
+    }
+
     /** Returns a Debian package of an earlier commit, such as {@code flomd.deb}. */
     public static Path earlierPackage(String commit, String name) {
         return earlierJar(commit).resolveSibling("checkout/target").resolve(name);
