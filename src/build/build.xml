@@ -17,8 +17,6 @@
     <include name="io/flomd/tls/**"/>
     <include name="io/flomd/http/**"/>
     <include name="io/flomd/json/**"/>
-    <!-- Deprecated types that programs written against release 0.1 use. -->
-    <include name="io/flomd/lock/**"/>
   </patternset>
 
   <!-- The jar for tests: the embedded server and the parts of the service that it runs. No package may also be in the client jar. -->
@@ -238,7 +236,7 @@
   </macrodef>
 
   <target name="javadoc">
-    <make.javadoc name="flomd-client" includes="io/flomd/client/*,io/flomd/lock/*,io/flomd/resource/*,io/flomd/tls/*,io/flomd/wire/*"/>
+    <make.javadoc name="flomd-client" includes="io/flomd/client/*,io/flomd/resource/*,io/flomd/tls/*,io/flomd/wire/*"/>
     <make.javadoc name="flomd-spring-boot-starter" includes="io/flomd/spring/*"/>
     <make.javadoc name="flomd-spring-boot-test" includes="io/flomd/embedded/*"/>
   </target>

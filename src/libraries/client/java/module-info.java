@@ -5,8 +5,6 @@ module io.flomd.client {
     requires jdk.net;
 
     exports io.flomd.client;
-    // Deprecated types that programs written against release 0.1 use.
-    exports io.flomd.lock;
     // The client API uses error codes, resource names, lock modes and TLS files from these packages. Their other types
     // are internal.
     exports io.flomd.resource;

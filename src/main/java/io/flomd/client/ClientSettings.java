@@ -3,6 +3,8 @@ package io.flomd.client;
 import io.flomd.client.transport.Times;
 import io.flomd.wire.TableIdentity;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,37 +18,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The methods of {@link Builder} describe each setting and its default.
- *
- * @param server the address of the server, or where to discover it
- * @param tokenWanted whether to request fencing tokens, which only flomd provides
- * @param process the description that flomd shows to other clients, such as {@code anna@web1 backup.sh[4711]}, or null
- *     to send none
  */
-public record ClientSettings(
-        ServerAddress server,
-        @Nullable String networkInterface,
-        DiscoverySettings discovery,
-        Keepalive keepalive,
-        Duration connectTimeout,
-        Duration answerTimeout,
-        Duration closeTimeout,
-        int maxIdleConnections,
-        int maxLocksPerConnection,
-        @Nullable String peerId,
-        boolean tokenWanted,
-        @Nullable ClientTls tls,
-        @Nullable Supplier<@Nullable String> traceparent,
-        Duration nodeTimeout,
-        Duration reconnectTimeout,
-        Duration heartbeat,
-        @Nullable Duration lease,
-        @Nullable String process,
-        @Nullable String task,
-        Duration tryTimeout,
-        boolean crashDetection,
-        @Nullable ClientToken clientToken,
-        @Nullable String serviceName,
-        int maxOutageWaiters) {
+public final class ClientSettings {
     private static final int MAX_OUTAGE_WAITERS = 3;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
@@ -60,12 +33,60 @@ public record ClientSettings(
     private static final int MAX_IDLE_CONNECTIONS = 16;
     private static final int MAX_LOCKS_PER_CONNECTION = 1000;
 
-    /**
-     * Validates the settings.
-     *
-     * @throws IllegalArgumentException if a duration or a limit is out of range
-     */
-    public ClientSettings {
+    private final ServerAddress server;
+    private final @Nullable String networkInterface;
+    private final DiscoverySettings discovery;
+    private final Keepalive keepalive;
+    private final Duration connectTimeout;
+    private final Duration answerTimeout;
+    private final Duration closeTimeout;
+    private final int maxIdleConnections;
+    private final int maxLocksPerConnection;
+    private final @Nullable String peerId;
+    private final boolean tokenWanted;
+    private final @Nullable ClientTls tls;
+    private final @Nullable Supplier<@Nullable String> traceparent;
+    private final Duration nodeTimeout;
+    private final Duration reconnectTimeout;
+    private final Duration heartbeat;
+    private final @Nullable Duration lease;
+    private final @Nullable String process;
+    private final @Nullable String task;
+    private final Duration tryTimeout;
+    private final boolean crashDetection;
+    private final @Nullable ClientToken clientToken;
+    private final @Nullable String serviceName;
+    private final int maxOutageWaiters;
+
+    private ClientSettings(Builder builder) {
+        server = builder.server;
+        networkInterface = builder.networkInterface;
+        discovery = builder.discovery;
+        keepalive = builder.keepalive;
+        connectTimeout = builder.connectTimeout;
+        answerTimeout = builder.answerTimeout;
+        closeTimeout = builder.closeTimeout;
+        maxIdleConnections = builder.maxIdleConnections;
+        maxLocksPerConnection = builder.maxLocksPerConnection;
+        peerId = builder.peerId;
+        tokenWanted = builder.tokenWanted;
+        tls = builder.tls;
+        traceparent = builder.traceparent;
+        nodeTimeout = builder.nodeTimeout;
+        reconnectTimeout = builder.reconnectTimeout;
+        heartbeat = builder.heartbeat;
+        lease = builder.lease;
+        process = builder.program == null ? null : ClientProcess.running(builder.program);
+        task = builder.task;
+        tryTimeout = builder.tryTimeout;
+        crashDetection = builder.crashDetection;
+        clientToken = builder.clientToken;
+        serviceName = builder.serviceName;
+        maxOutageWaiters = builder.maxOutageWaiters;
+        validate();
+    }
+
+    private void validate() {
         positive("connect timeout", connectTimeout);
         positive("answer timeout", answerTimeout);
         positive("close timeout", closeTimeout);
@@ -106,270 +127,174 @@ public record ClientSettings(
         }
     }
 
-    /** Creates settings with the default limit of calls that wait during an outage. */
-    public ClientSettings(
-            ServerAddress server,
-            @Nullable String networkInterface,
-            DiscoverySettings discovery,
-            Keepalive keepalive,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration closeTimeout,
-            int maxIdleConnections,
-            int maxLocksPerConnection,
-            @Nullable String peerId,
-            boolean tokenWanted,
-            @Nullable ClientTls tls,
-            @Nullable Supplier<@Nullable String> traceparent,
-            Duration nodeTimeout,
-            Duration reconnectTimeout,
-            Duration heartbeat,
-            @Nullable Duration lease,
-            @Nullable String process,
-            @Nullable String task,
-            Duration tryTimeout,
-            boolean crashDetection,
-            @Nullable ClientToken clientToken,
-            @Nullable String serviceName) {
-        this(
-                server,
-                networkInterface,
-                discovery,
-                keepalive,
-                connectTimeout,
-                answerTimeout,
-                closeTimeout,
-                maxIdleConnections,
-                maxLocksPerConnection,
-                peerId,
-                tokenWanted,
-                tls,
-                traceparent,
-                nodeTimeout,
-                reconnectTimeout,
-                heartbeat,
-                lease,
-                process,
-                task,
-                tryTimeout,
-                crashDetection,
-                clientToken,
-                serviceName,
-                MAX_OUTAGE_WAITERS);
+    /** Returns the address of the server, or where to discover it. */
+    public ServerAddress server() {
+        return server;
     }
 
-    /** Creates settings without a {@linkplain Builder#serviceName service name}. Prefer {@link #builder}. */
-    public ClientSettings(
-            ServerAddress server,
-            @Nullable String networkInterface,
-            DiscoverySettings discovery,
-            Keepalive keepalive,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration closeTimeout,
-            int maxIdleConnections,
-            int maxLocksPerConnection,
-            @Nullable String peerId,
-            boolean tokenWanted,
-            @Nullable ClientTls tls,
-            @Nullable Supplier<@Nullable String> traceparent,
-            Duration nodeTimeout,
-            Duration reconnectTimeout,
-            Duration heartbeat,
-            @Nullable Duration lease,
-            @Nullable String process,
-            @Nullable String task,
-            Duration tryTimeout,
-            boolean crashDetection,
-            @Nullable ClientToken clientToken) {
-        this(
-                server,
-                networkInterface,
-                discovery,
-                keepalive,
-                connectTimeout,
-                answerTimeout,
-                closeTimeout,
-                maxIdleConnections,
-                maxLocksPerConnection,
-                peerId,
-                tokenWanted,
-                tls,
-                traceparent,
-                nodeTimeout,
-                reconnectTimeout,
-                heartbeat,
-                lease,
-                process,
-                task,
-                tryTimeout,
-                crashDetection,
-                clientToken,
-                null);
+    /** Returns the value of {@link Builder#networkInterface}. */
+    public @Nullable String networkInterface() {
+        return networkInterface;
     }
 
-    /** Creates settings without {@linkplain Builder#crashDetection crash detection}. Prefer {@link #builder}. */
-    public ClientSettings(
-            ServerAddress server,
-            @Nullable String networkInterface,
-            DiscoverySettings discovery,
-            Keepalive keepalive,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration closeTimeout,
-            int maxIdleConnections,
-            int maxLocksPerConnection,
-            @Nullable String peerId,
-            boolean tokenWanted,
-            @Nullable ClientTls tls,
-            @Nullable Supplier<@Nullable String> traceparent,
-            Duration nodeTimeout,
-            Duration reconnectTimeout,
-            Duration heartbeat,
-            @Nullable Duration lease,
-            @Nullable String process,
-            @Nullable String task,
-            Duration tryTimeout) {
-        this(
-                server,
-                networkInterface,
-                discovery,
-                keepalive,
-                connectTimeout,
-                answerTimeout,
-                closeTimeout,
-                maxIdleConnections,
-                maxLocksPerConnection,
-                peerId,
-                tokenWanted,
-                tls,
-                traceparent,
-                nodeTimeout,
-                reconnectTimeout,
-                heartbeat,
-                lease,
-                process,
-                task,
-                tryTimeout,
-                false,
-                null);
+    /** Returns the value of {@link Builder#discovery}. */
+    public DiscoverySettings discovery() {
+        return discovery;
     }
 
-    /** Creates settings with the default {@linkplain Builder#tryTimeout try timeout}. Prefer {@link #builder}. */
-    public ClientSettings(
-            ServerAddress server,
-            @Nullable String networkInterface,
-            DiscoverySettings discovery,
-            Keepalive keepalive,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration closeTimeout,
-            int maxIdleConnections,
-            int maxLocksPerConnection,
-            @Nullable String peerId,
-            boolean tokenWanted,
-            @Nullable ClientTls tls,
-            @Nullable Supplier<@Nullable String> traceparent,
-            Duration nodeTimeout,
-            Duration reconnectTimeout,
-            Duration heartbeat,
-            @Nullable Duration lease,
-            @Nullable String process,
-            @Nullable String task) {
-        this(
-                server,
-                networkInterface,
-                discovery,
-                keepalive,
-                connectTimeout,
-                answerTimeout,
-                closeTimeout,
-                maxIdleConnections,
-                maxLocksPerConnection,
-                peerId,
-                tokenWanted,
-                tls,
-                traceparent,
-                nodeTimeout,
-                reconnectTimeout,
-                heartbeat,
-                lease,
-                process,
-                task,
-                TRY_TIMEOUT);
+    /** Returns the value of {@link Builder#keepalive}. */
+    public Keepalive keepalive() {
+        return keepalive;
+    }
+
+    /** Returns the value of {@link Builder#connectTimeout}. */
+    public Duration connectTimeout() {
+        return connectTimeout;
+    }
+
+    /** Returns the value of {@link Builder#answerTimeout}. */
+    public Duration answerTimeout() {
+        return answerTimeout;
+    }
+
+    /** Returns the value of {@link Builder#closeTimeout}. */
+    public Duration closeTimeout() {
+        return closeTimeout;
+    }
+
+    /** Returns the value of {@link Builder#maxIdleConnections}. */
+    public int maxIdleConnections() {
+        return maxIdleConnections;
+    }
+
+    /** Returns the value of {@link Builder#maxLocksPerConnection}. */
+    public int maxLocksPerConnection() {
+        return maxLocksPerConnection;
+    }
+
+    /** Returns the value of {@link Builder#peerId}. */
+    public @Nullable String peerId() {
+        return peerId;
+    }
+
+    /** Returns whether the client requests fencing tokens, which only flomd provides. */
+    public boolean tokenWanted() {
+        return tokenWanted;
+    }
+
+    /** Returns the value of {@link Builder#tls}. */
+    public @Nullable ClientTls tls() {
+        return tls;
+    }
+
+    /** Returns the value of {@link Builder#traceparent}. */
+    public @Nullable Supplier<@Nullable String> traceparent() {
+        return traceparent;
+    }
+
+    /** Returns the value of {@link Builder#nodeTimeout}. */
+    public Duration nodeTimeout() {
+        return nodeTimeout;
+    }
+
+    /** Returns the value of {@link Builder#reconnectTimeout}. */
+    public Duration reconnectTimeout() {
+        return reconnectTimeout;
+    }
+
+    /** Returns the value of {@link Builder#heartbeat}. */
+    public Duration heartbeat() {
+        return heartbeat;
+    }
+
+    /** Returns the value of {@link Builder#lease}. */
+    public @Nullable Duration lease() {
+        return lease;
     }
 
     /**
-     * Creates settings with the default failover timeouts and heartbeat, and without a lease, a process description or
-     * a task. Prefer {@link #builder}.
+     * Returns the description that flomd shows to other clients, such as {@code anna@web1 backup.sh[4711]}, or null if
+     * none is sent.
      */
-    public ClientSettings(
-            ServerAddress server,
-            @Nullable String networkInterface,
-            DiscoverySettings discovery,
-            Keepalive keepalive,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration closeTimeout,
-            int maxIdleConnections,
-            int maxLocksPerConnection,
-            @Nullable String peerId,
-            boolean tokenWanted,
-            @Nullable ClientTls tls,
-            @Nullable Supplier<@Nullable String> traceparent) {
-        this(
-                server,
-                networkInterface,
-                discovery,
-                keepalive,
-                connectTimeout,
-                answerTimeout,
-                closeTimeout,
-                maxIdleConnections,
-                maxLocksPerConnection,
-                peerId,
-                tokenWanted,
-                tls,
-                traceparent,
-                NODE_TIMEOUT,
-                RECONNECT_TIMEOUT,
-                HEARTBEAT,
-                null,
-                null,
-                null);
+    public @Nullable String process() {
+        return process;
     }
 
-    /**
-     * Creates settings with the default number of locks per connection, and without TLS or tracing.
-     *
-     * @deprecated use {@link #builder}, which has a default for every setting
-     */
-    @Deprecated
-    public ClientSettings(
-            ServerAddress server,
-            @Nullable String networkInterface,
-            DiscoverySettings discovery,
-            Keepalive keepalive,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration closeTimeout,
-            int maxIdleConnections,
-            @Nullable String peerId,
-            boolean tokenWanted) {
-        this(
-                server,
-                networkInterface,
-                discovery,
-                keepalive,
-                connectTimeout,
-                answerTimeout,
-                closeTimeout,
-                maxIdleConnections,
-                MAX_LOCKS_PER_CONNECTION,
-                peerId,
-                tokenWanted,
-                null,
-                null);
+    /** Returns the value of {@link Builder#task}. */
+    public @Nullable String task() {
+        return task;
+    }
+
+    /** Returns the value of {@link Builder#tryTimeout}. */
+    public Duration tryTimeout() {
+        return tryTimeout;
+    }
+
+    /** Returns the value of {@link Builder#crashDetection}. */
+    public boolean crashDetection() {
+        return crashDetection;
+    }
+
+    /** Returns the value of {@link Builder#clientToken}. */
+    public @Nullable ClientToken clientToken() {
+        return clientToken;
+    }
+
+    /** Returns the value of {@link Builder#serviceName}. */
+    public @Nullable String serviceName() {
+        return serviceName;
+    }
+
+    /** Returns the value of {@link Builder#maxOutageWaiters}. */
+    public int maxOutageWaiters() {
+        return maxOutageWaiters;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClientSettings settings && byName().equals(settings.byName());
+    }
+
+    @Override
+    public int hashCode() {
+        return byName().hashCode();
+    }
+
+    /** Lists all settings, but hides the client's token. */
+    @Override
+    public String toString() {
+        Map<String, @Nullable Object> shown = byName();
+        shown.put("clientToken", clientToken == null ? null : "(hidden)");
+        return "ClientSettings" + shown;
+    }
+
+    private Map<String, @Nullable Object> byName() {
+        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        values.put("server", server);
+        values.put("networkInterface", networkInterface);
+        values.put("discovery", discovery);
+        values.put("keepalive", keepalive);
+        values.put("connectTimeout", connectTimeout);
+        values.put("answerTimeout", answerTimeout);
+        values.put("closeTimeout", closeTimeout);
+        values.put("maxIdleConnections", maxIdleConnections);
+        values.put("maxLocksPerConnection", maxLocksPerConnection);
+        values.put("peerId", peerId);
+        values.put("tokenWanted", tokenWanted);
+        values.put("tls", tls);
+        values.put("traceparent", traceparent);
+        values.put("nodeTimeout", nodeTimeout);
+        values.put("reconnectTimeout", reconnectTimeout);
+        values.put("heartbeat", heartbeat);
+        values.put("lease", lease);
+        values.put("process", process);
+        values.put("task", task);
+        values.put("tryTimeout", tryTimeout);
+        values.put("crashDetection", crashDetection);
+        values.put("clientToken", clientToken);
+        values.put("serviceName", serviceName);
+        values.put("maxOutageWaiters", maxOutageWaiters);
+        return values;
     }
 
     /** Returns the total time that the request may wait for a first answer, across all servers that it tries. */
@@ -548,8 +473,8 @@ public record ClientSettings(
          * them as lost earlier, after four fifths of that time. The locks of a killed process also remain held until
          * its lease expires, unless {@link #crashDetection} is on.
          *
-         * <p>Leases need flomd 0.3 or later; with other servers, {@link FlomClient#acquire} fails. The default is null,
-         * which means no lease.
+         * <p>The original FLoM daemon has no leases, so with that server {@link FlomClient#acquire} fails. The default
+         * is null, which means no lease.
          */
         public Builder lease(@Nullable Duration time) {
             lease = time;
@@ -671,31 +596,7 @@ public record ClientSettings(
          * @throws IllegalArgumentException if a value is out of range
          */
         public ClientSettings build() {
-            return new ClientSettings(
-                    server,
-                    networkInterface,
-                    discovery,
-                    keepalive,
-                    connectTimeout,
-                    answerTimeout,
-                    closeTimeout,
-                    maxIdleConnections,
-                    maxLocksPerConnection,
-                    peerId,
-                    tokenWanted,
-                    tls,
-                    traceparent,
-                    nodeTimeout,
-                    reconnectTimeout,
-                    heartbeat,
-                    lease,
-                    program == null ? null : ClientProcess.running(program),
-                    task,
-                    tryTimeout,
-                    crashDetection,
-                    clientToken,
-                    serviceName,
-                    maxOutageWaiters);
+            return new ClientSettings(this);
         }
     }
 }

@@ -84,17 +84,6 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a request for this resource.
-     *
-     * @deprecated use {@link #of(ResourceName)}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
-    public static LockRequest of(io.flomd.lock.ResourceName resource) {
-        return of(resource.present());
-    }
-
-    /**
      * Returns a request for a resource whose name follows FLoM's grammar. The form of the name selects the type: for
      * example, {@code licences[5]} is a semaphore with five units, and {@code red.green.blue} is a set of three
      * elements.
@@ -116,17 +105,6 @@ public final class LockRequest {
      */
     public LockRequest withMode(LockMode newMode) {
         return with(lock.withMode(newMode));
-    }
-
-    /**
-     * Returns a copy with this lock mode.
-     *
-     * @deprecated use {@link #withMode(LockMode)}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
-    public LockRequest withMode(io.flomd.lock.LockMode newMode) {
-        return withMode(newMode.present());
     }
 
     /**
@@ -201,17 +179,6 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy with a maximum hold time.
-     *
-     * @deprecated use {@link #holdFor}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
-    public LockRequest endingAfter(Duration time) {
-        return holdFor(time);
-    }
-
-    /**
      * Returns a copy with a keep time, for a job that must run only once per period. No other client can acquire the
      * lock for this long after it is granted, even if it is released earlier or its holder exits.
      *
@@ -222,17 +189,6 @@ public final class LockRequest {
      */
     public LockRequest keepFor(Duration time) {
         return with(new RequestTerms(waitLimitMillis(), holdMillis(), millisToKeep(time), isOwnedByThread()));
-    }
-
-    /**
-     * Returns a copy with a keep time.
-     *
-     * @deprecated use {@link #keepFor}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
-    public LockRequest keptFor(Duration time) {
-        return keepFor(time);
     }
 
     /**
@@ -268,17 +224,6 @@ public final class LockRequest {
                     "group '" + group + "' must have 1 to " + MAX_GROUP_LENGTH + " characters");
         }
         return with(new RequestOptions(priority(), group, reason(), options.beside()));
-    }
-
-    /**
-     * Returns a copy that belongs to this group.
-     *
-     * @deprecated use {@link #withGroup}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
-    public LockRequest replacing(String group) {
-        return withGroup(group);
     }
 
     /**

@@ -9,11 +9,7 @@ import org.slf4j.LoggerFactory;
  * whenever no client queries the journal. The constructor starts the thread.
  */
 public final class JournalReader implements AutoCloseable {
-    /**
-     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-     * name.
-     */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.config.HttpConfiguration$JournalReader");
+    private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
 
     private final Journal journal;
     private final Thread thread = new Thread(this::run, "flomd-journal");

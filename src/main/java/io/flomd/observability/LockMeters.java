@@ -106,11 +106,6 @@ public enum LockMeters implements MeterDocumentation {
             "Connections lost because the client vanished or stopped reading, the connection was reset, "
                     + "the session was revoked, or the node or server failed",
             Tag.REASON),
-    /** This meter is kept because dashboards and alerts that were written for the first release use it. */
-    CONNECTIONS_VANISHED(
-            "flom.connections.vanished",
-            COUNTER,
-            "Older name for flom_connections_lost_total with the reason vanished"),
     PROTOCOL_ERRORS(
             "flom.protocol.errors", COUNTER, "Connections closed because a message was invalid or late", Tag.REASON),
     SHUTDOWN_MESSAGES(

@@ -67,7 +67,7 @@ public final class LockServiceHealth implements HealthIndicator {
         }
     }
 
-    /** A single server has these details too, because the monitoring of earlier releases may read them. */
+    /** A persistent single server has these details too, because it runs as a cluster of one node. */
     private static void addCluster(Health.Builder health, ServiceStatus.@Nullable Cluster cluster) {
         if (cluster != null) {
             health.withDetail("node", cluster.node())

@@ -33,11 +33,7 @@ public final class TableScanGauges {
     /** Minimum pause between two scans, as a multiple of the duration of the last scan. */
     private static final int PAUSE_FACTOR = 9;
 
-    /**
-     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-     * name.
-     */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.observability.LockTableGauges$TableScanGauges");
+    private static final Logger LOG = LoggerFactory.getLogger(TableScanGauges.class);
 
     private final LockEngine engine;
     private final Executor worker;

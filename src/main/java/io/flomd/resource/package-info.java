@@ -6,8 +6,7 @@
  * arbitrary text to valid names. These mappings must never change, because programs built with different releases must
  * agree on them.
  *
- * <p>The deprecated classes only forward to their successors, most of which are in {@code io.flomd.text}. This package
- * needs no library at run time.
+ * <p>This package needs no library at run time.
  */
 @NullMarked
 package io.flomd.resource;

@@ -34,7 +34,6 @@ public final class ConnectionMeters implements ServerListener {
 
     private final Meters meters;
     private final Map<Enum<?>, SafeCounter> events = new HashMap<>();
-    private final SafeCounter vanished;
     private final Map<String, AtomicLong> open = new ConcurrentHashMap<>();
     private final Map<String, SafeCounter> accepted = new ConcurrentHashMap<>();
 
@@ -48,7 +47,6 @@ public final class ConnectionMeters implements ServerListener {
         register(LockMeters.PROTOCOL_ERRORS, MalformedMessageException.Reason.values());
         register(LockMeters.PROTOCOL_ERRORS, Violation.values());
         register(LockMeters.CONNECTIONS_REJECTED, Rejection.values());
-        vanished = meters.counter(LockMeters.CONNECTIONS_VANISHED);
         LIMITS.values().forEach(meters::registerLimit);
         meters.registerLimit(UNANSWERED_REQUESTS);
         meters.registerLimit(REQUESTS_OF_SOURCE);
@@ -117,9 +115,6 @@ public final class ConnectionMeters implements ServerListener {
     @Override
     public void onLost(Loss why) {
         count(why);
-        if (why == Loss.VANISHED) {
-            vanished.increment();
-        }
     }
 
     @Override

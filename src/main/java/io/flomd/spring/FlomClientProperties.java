@@ -8,12 +8,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
  * The {@code flom.client} properties, which configure the application's client.
+ *
+ * <p>Inject this bean to read the properties. The constructors and record patterns of this record and of its nested
+ * records are not supported API, because each new property changes them.
  *
  * <p>This record is not annotated with {@code ConfigurationProperties}, because the annotation processor would add its
  * properties to the metadata of the flomd service.
@@ -82,148 +84,10 @@ public record FlomClientProperties(
     private static final Pattern HOST =
             Pattern.compile("[^\\s/:]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*(%[^\\s/:]+)?");
 
-    @ConstructorBinding
     public FlomClientProperties {
         if (registry.isBlank()) {
             throw new IllegalArgumentException(PREFIX + ".registry must not be empty");
         }
-    }
-
-    /** Creates properties with the default limit of calls that wait during an outage. */
-    public FlomClientProperties(
-            String server,
-            Duration lease,
-            Duration tryTimeout,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration reconnectTimeout,
-            String tlsBundle,
-            String registry,
-            boolean interruptOnLoss,
-            Leader leader,
-            Shedlock shedlock,
-            String token,
-            String tokenFile,
-            String caFile,
-            boolean crashDetection,
-            JpaRefresh jpaRefresh,
-            String serviceName) {
-        this(
-                server,
-                lease,
-                tryTimeout,
-                connectTimeout,
-                answerTimeout,
-                reconnectTimeout,
-                tlsBundle,
-                registry,
-                interruptOnLoss,
-                leader,
-                shedlock,
-                token,
-                tokenFile,
-                caFile,
-                crashDetection,
-                jpaRefresh,
-                serviceName,
-                3);
-    }
-
-    /** Creates properties with the default JPA refresh and without a service name. */
-    public FlomClientProperties(
-            String server,
-            Duration lease,
-            Duration tryTimeout,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration reconnectTimeout,
-            String tlsBundle,
-            String registry,
-            boolean interruptOnLoss,
-            Leader leader,
-            Shedlock shedlock,
-            String token,
-            String tokenFile,
-            String caFile,
-            boolean crashDetection) {
-        this(
-                server,
-                lease,
-                tryTimeout,
-                connectTimeout,
-                answerTimeout,
-                reconnectTimeout,
-                tlsBundle,
-                registry,
-                interruptOnLoss,
-                leader,
-                shedlock,
-                token,
-                tokenFile,
-                caFile,
-                crashDetection,
-                JpaRefresh.SAFE,
-                "");
-    }
-
-    /** Creates properties without a token and without crash detection. */
-    public FlomClientProperties(
-            String server,
-            Duration lease,
-            Duration tryTimeout,
-            Duration connectTimeout,
-            Duration answerTimeout,
-            Duration reconnectTimeout,
-            String tlsBundle,
-            String registry,
-            boolean interruptOnLoss,
-            Leader leader,
-            Shedlock shedlock) {
-        this(
-                server,
-                lease,
-                tryTimeout,
-                connectTimeout,
-                answerTimeout,
-                reconnectTimeout,
-                tlsBundle,
-                registry,
-                interruptOnLoss,
-                leader,
-                shedlock,
-                "",
-                "",
-                "",
-                false);
-    }
-
-    /**
-     * Creates properties with the default timeouts.
-     *
-     * @deprecated use the constructor that also takes the timeouts
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency to applications
-    public FlomClientProperties(
-            String server,
-            Duration lease,
-            String tlsBundle,
-            String registry,
-            boolean interruptOnLoss,
-            Leader leader,
-            Shedlock shedlock) {
-        this(
-                server,
-                lease,
-                Duration.ofSeconds(5),
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(30),
-                Duration.ofMinutes(6),
-                tlsBundle,
-                registry,
-                interruptOnLoss,
-                leader,
-                shedlock);
     }
 
     /**
@@ -239,19 +103,8 @@ public record FlomClientProperties(
      *
      * @param atMost Whether a lock expires after its lockAtMostFor (configured), or is held until the job finishes or
      *     the application's lease expires (lease).
-     * @param interruptCaller Whether a lost lock also interrupts a thread that has called the LockProvider itself.
      */
-    public record Shedlock(
-            @DefaultValue("configured") JobEnd atMost,
-            @DefaultValue("false") boolean interruptCaller) {
-        @ConstructorBinding
-        public Shedlock {}
-
-        /** Creates settings that interrupt only the jobs that ShedLock runs. */
-        public Shedlock(JobEnd atMost) {
-            this(atMost, false);
-        }
-    }
+    public record Shedlock(@DefaultValue("configured") JobEnd atMost) {}
 
     /**
      * Parses {@code flom.client.server}.

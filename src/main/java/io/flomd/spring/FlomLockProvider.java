@@ -24,14 +24,13 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * <p>A job named {@code report} locks the resource {@code /shedlock/report}. If a process dies, its locks are released
  * when its lease expires, even if {@code lockAtMostFor} is longer. A job that loses its lock before
  * {@code lockAtMostFor} is therefore interrupted, if ShedLock runs it. A thread that calls {@link #lock} itself is not
- * interrupted by default, because it may have passed the lock on and begun other work. Thread-safe.
+ * interrupted, because it may have passed the lock on and begun other work. Thread-safe.
  */
 public final class FlomLockProvider implements ExtensibleLockProvider {
     private static final String PARENT = "shedlock";
 
     private final ObservedClient client;
     private final JobEnd atMost;
-    private final boolean interruptsCaller;
 
     /**
      * Creates a provider whose locks expire after {@code lockAtMostFor}.
@@ -49,22 +48,10 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
      * @param atMost whether {@code lockAtMostFor} applies
      */
     public FlomLockProvider(FlomClient client, JobEnd atMost) {
-        this(client, atMost, false);
+        this(new ObservedClient(client), atMost);
     }
 
-    /**
-     * Creates a provider.
-     *
-     * @param client a client with a {@linkplain io.flomd.client.ClientSettings.Builder#lease lease}
-     * @param atMost whether {@code lockAtMostFor} applies
-     * @param interruptsCaller whether a loss also interrupts a thread that has called {@link #lock} itself
-     */
-    public FlomLockProvider(FlomClient client, JobEnd atMost, boolean interruptsCaller) {
-        this(new ObservedClient(client), atMost, interruptsCaller);
-    }
-
-    FlomLockProvider(ObservedClient client, JobEnd atMost, boolean interruptsCaller) {
-        this.interruptsCaller = interruptsCaller;
+    FlomLockProvider(ObservedClient client, JobEnd atMost) {
         this.client = client;
         this.atMost = atMost;
     }
@@ -84,7 +71,7 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
         if (configuration.getLockAtLeastFor().toMillis() > 0) {
             request = request.keepFor(configuration.getLockAtLeastFor());
         }
-        boolean interrupts = interruptsCaller || isCalledByTaskExecutor();
+        boolean interrupts = isCalledByTaskExecutor();
         return client.tryAcquireUninterruptibly(request).map(lock -> {
             LossInterrupt interrupt = new LossInterrupt(lock.held(), false);
             if (interrupts) {

@@ -22,8 +22,6 @@ public class FlomShedLockAutoConfiguration {
     @ConditionalOnMissingBean(LockProvider.class)
     FlomLockProvider flomLockProvider(ObservedClients clients, FlomClientProperties properties) {
         return new FlomLockProvider(
-                clients.ofJobs("shedlock", ""),
-                properties.shedlock().atMost(),
-                properties.shedlock().interruptCaller());
+                clients.ofJobs("shedlock", ""), properties.shedlock().atMost());
     }
 }

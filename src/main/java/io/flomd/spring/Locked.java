@@ -7,7 +7,6 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
-import org.springframework.core.annotation.AliasFor;
 
 /**
  * Runs a method of a Spring bean while holding a distributed lock.
@@ -124,17 +123,7 @@ public @interface Locked {
      * The name of a group in which only the newest call waits. A new call replaces the older calls of its group that
      * wait for the same lock. By default there is no group.
      */
-    @AliasFor("replacing")
     String group() default "";
-
-    /**
-     * An alias for {@link #group}.
-     *
-     * @deprecated use {@link #group}
-     */
-    @Deprecated
-    @AliasFor("group")
-    String replacing() default "";
 
     /** A reason that is shown to other clients that wait for the lock. By default there is none. */
     String reason() default "";

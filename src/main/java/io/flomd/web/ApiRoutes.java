@@ -57,11 +57,7 @@ import reactor.core.scheduler.Schedulers;
 public final class ApiRoutes implements WebFilter {
     public static final String BASE = "/api/v1";
 
-    /**
-     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-     * name.
-     */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.api.ApiRoutes");
+    private static final Logger LOG = LoggerFactory.getLogger(ApiRoutes.class);
 
     private final List<ApiRoute> table;
     private final Supplier<@Nullable String> whyNoChanges;

@@ -2,7 +2,6 @@ package io.flomd.wire;
 
 import io.flomd.resource.TaskName;
 import io.flomd.text.Traceparent;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,32 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
-@SuppressWarnings("InlineMeSuggester") // applications do not have the InlineMe annotation
 public sealed interface FlomMessage {
-    /**
-     * Returns the verb on the wire: 1 lock, 2 unlock, 3 ping, 4 discover, 5 management.
-     *
-     * @deprecated use the type of the message instead
-     */
-    @Deprecated
-    default int verb() {
-        if (this instanceof LockRequest || this instanceof LockAnswer) {
-            return 1;
-        } else if (this instanceof Unlock) {
-            return 2;
-        } else if (this instanceof Ping) {
-            return 3;
-        }
-        return this instanceof Shutdown ? 5 : 4;
-    }
-
     /** Returns the step on the wire: 8, 16, 24 or 32. */
     default int step() {
         return this instanceof DiscoverAnswer ? 16 : 8;
-    }
-
-    private static String asText(byte[] name) {
-        return new String(name, StandardCharsets.ISO_8859_1);
     }
 
     /**
@@ -172,78 +149,6 @@ public sealed interface FlomMessage {
                     null);
         }
 
-        /** @deprecated the name is a string now */
-        @Deprecated
-        public LockRequest(
-                @Nullable String peerId,
-                byte[] name,
-                int mode,
-                boolean mayWait,
-                int quantity,
-                boolean mayCreate,
-                int lifespanMillis,
-                boolean tokenWanted) {
-            this(peerId, name, mode, mayWait, quantity, mayCreate, lifespanMillis, tokenWanted, null);
-        }
-
-        /** @deprecated the name is a string now */
-        @Deprecated
-        public LockRequest(
-                @Nullable String peerId,
-                byte[] name,
-                int mode,
-                boolean mayWait,
-                int quantity,
-                boolean mayCreate,
-                int lifespanMillis,
-                boolean tokenWanted,
-                @Nullable String traceparent) {
-            this(
-                    peerId,
-                    name,
-                    mode,
-                    mayWait,
-                    quantity,
-                    mayCreate,
-                    lifespanMillis,
-                    tokenWanted,
-                    null,
-                    traceparent,
-                    null,
-                    null);
-        }
-
-        /** @deprecated the name is a string now */
-        @Deprecated
-        public LockRequest(
-                @Nullable String peerId,
-                byte[] name,
-                int mode,
-                boolean mayWait,
-                int quantity,
-                boolean mayCreate,
-                int lifespanMillis,
-                boolean tokenWanted,
-                @Nullable String process,
-                @Nullable String traceparent,
-                @Nullable LeaseWords lease,
-                @Nullable String task) {
-            this(
-                    peerId,
-                    asText(name),
-                    mode,
-                    mayWait,
-                    quantity,
-                    mayCreate,
-                    lifespanMillis,
-                    tokenWanted,
-                    process,
-                    traceparent,
-                    lease == null ? null : lease.present(),
-                    task,
-                    null);
-        }
-
         /** Returns a copy that asks for the session timeout. */
         public LockRequest sentFrom(String address) {
             return new LockRequest(
@@ -338,31 +243,6 @@ public sealed interface FlomMessage {
         public LockAnswer(int step, @Nullable String peerId, int rc, @Nullable String element, @Nullable Long token) {
             this(step, peerId, rc, element, token, null, null, 0, null);
         }
-
-        /** @deprecated use a constructor with a position and a warning */
-        @Deprecated
-        public LockAnswer(
-                int step,
-                @Nullable String peerId,
-                int rc,
-                @Nullable String element,
-                @Nullable Long token,
-                @Nullable String holder) {
-            this(step, peerId, rc, element, token, holder, null);
-        }
-
-        /** @deprecated use a constructor with a position and a warning */
-        @Deprecated
-        public LockAnswer(
-                int step,
-                @Nullable String peerId,
-                int rc,
-                @Nullable String element,
-                @Nullable Long token,
-                @Nullable String holder,
-                @Nullable LeaseNews lease) {
-            this(step, peerId, rc, element, token, holder, lease == null ? null : lease.present(), 0, null);
-        }
     }
 
     /**
@@ -378,18 +258,6 @@ public sealed interface FlomMessage {
 
         public Unlock(String name, boolean rollback) {
             this(name, rollback, 0);
-        }
-
-        /** @deprecated the name is a string now */
-        @Deprecated
-        public Unlock(byte[] name, boolean rollback) {
-            this(name, rollback, 0);
-        }
-
-        /** @deprecated the name is a string now */
-        @Deprecated
-        public Unlock(byte[] name, boolean rollback, long request) {
-            this(asText(name), rollback, request);
         }
     }
 

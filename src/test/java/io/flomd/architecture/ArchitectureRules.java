@@ -1,8 +1,6 @@
 package io.flomd.architecture;
 
-import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
@@ -31,7 +29,6 @@ public final class ArchitectureRules {
             Map.entry("json", Set.of()),
             Map.entry("http", Set.of("json")),
             Map.entry("table", Set.of("resource", "text")),
-            Map.entry("lock", Set.of("resource")),
             Map.entry("wire", Set.of("resource", "text")),
             Map.entry("engine", Set.of("resource", "table", "text")),
             Map.entry(
@@ -206,10 +203,7 @@ public final class ArchitectureRules {
         return packages;
     }
 
-    /**
-     * Returns the rule that limits which other packages a package may use. Deprecated classes are exempt, because they
-     * cannot be moved without breaking programs written for an earlier release.
-     */
+    /** Returns the rule that limits which other packages a package may use. */
     private ArchRule siblings(String name, Set<String> used) {
         Set<String> forbidden = new TreeSet<>(MAY_USE.keySet());
         forbidden.removeAll(used);
@@ -219,8 +213,7 @@ public final class ArchitectureRules {
                 .resideInAPackage(inside(name))
                 .should()
                 .dependOnClassesThat(
-                        resideInAnyPackage(forbidden.stream().map(this::inside).toArray(String[]::new))
-                                .and(not(annotatedWith(Deprecated.class))))
+                        resideInAnyPackage(forbidden.stream().map(this::inside).toArray(String[]::new)))
                 .orShould()
                 .dependOnClassesThat()
                 .resideInAPackage(base)

@@ -3,7 +3,10 @@ package io.flomd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the defaults and the validation of {@link ClientSettings}. */
@@ -24,23 +27,31 @@ class ClientSettingsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void deprecatedConstructorUsesDefaultsForOmittedSettings() {
-        ClientSettings defaults = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1))
-                .program(null)
+    void settingsAreEqualOnlyIfAllTheirValuesAre() {
+        ClientSettings.Builder builder = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1));
+        ClientSettings defaults = builder.build();
+
+        assertThat(builder.build()).isEqualTo(defaults).hasSameHashCodeAs(defaults);
+        assertThat(builder.maxOutageWaiters(4).build()).isNotEqualTo(defaults);
+        assertThat(builder.clientToken(ClientToken.of(null, "one")).build())
+                .isNotEqualTo(builder.clientToken(ClientToken.of(null, "other")).build());
+    }
+
+    /** The text and the comparison use the same list of settings, so this also shows that none is left uncompared. */
+    @Test
+    void textNamesEverySettingButNotTheToken() {
+        record Secret(String get) implements Supplier<String> {}
+        ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", 1))
+                .clientToken(new ClientToken(null, new Secret("swordfish")))
                 .build();
-        assertThat(new ClientSettings(
-                        defaults.server(),
-                        null,
-                        defaults.discovery(),
-                        defaults.keepalive(),
-                        defaults.connectTimeout(),
-                        defaults.answerTimeout(),
-                        defaults.closeTimeout(),
-                        defaults.maxIdleConnections(),
-                        defaults.peerId(),
-                        true))
-                .isEqualTo(defaults);
+
+        assertThat(settings.toString())
+                .contains(Stream.of(ClientSettings.class.getDeclaredFields())
+                        .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                        .map(field -> field.getName() + "=")
+                        .toList())
+                .contains("server=127.0.0.1:1")
+                .doesNotContain("swordfish");
     }
 
     @Test

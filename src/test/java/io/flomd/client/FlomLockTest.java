@@ -203,17 +203,6 @@ class FlomLockTest extends ClientFixture {
     }
 
     @Test
-    void lockMethodsStayBinaryCompatible() throws Exception {
-        for (Class<?> parameter : List.of(String.class, LockRequest.class)) {
-            assertThat(FlomClient.class.getMethods())
-                    .filteredOn(method ->
-                            method.getName().equals("lock") && method.getParameterTypes()[0].equals(parameter))
-                    .extracting(method -> method.getReturnType().getSimpleName())
-                    .containsExactlyInAnyOrder("Lock", "FlomLock");
-        }
-    }
-
-    @Test
     void flomLockExcludesOtherThreads() throws Exception {
         int threads = 8;
         int rounds = 50;

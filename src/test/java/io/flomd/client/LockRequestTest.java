@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.table.model.AcquireOptions;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class LockRequestTest {
@@ -59,15 +58,5 @@ class LockRequestTest {
         assertThatThrownBy(request::run)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void deprecatedMethodsBehaveLikeTheirReplacements() {
-        LockRequest request = LockRequest.of("r");
-        Duration time = Duration.ofSeconds(3);
-        assertThat(request.endingAfter(time)).isEqualTo(request.holdFor(time));
-        assertThat(request.keptFor(time)).isEqualTo(request.keepFor(time));
-        assertThat(request.replacing("main")).isEqualTo(request.withGroup("main"));
     }
 }

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 /**
  * The deliberate breaking changes, as listed in {@code changed.txt}.
  *
- * <p>Each line names the recorded release, one of its recorded files, and the line of that file that no longer holds. A trailing
- * {@code …} matches any text. A line that starts with {@code #} quotes the row of upgrading.md that explains the lines
- * after it.
+ * <p>Each line names the recorded release, one of its recorded files, and the line of that file that no longer holds. A
+ * trailing {@code …} matches any text. A line that starts with {@code #} quotes the row of upgrading.md that explains
+ * the lines after it.
  */
 final class ChangedOnPurpose {
     static final Path FILE = Release.FOLDERS.resolve("changed.txt");
@@ -43,8 +43,8 @@ final class ChangedOnPurpose {
         assertThat(new TreeSet<>(unexplained))
                 .as(
                         "These lines of %s no longer hold, or (+) are new and break programs of that release."
- + " Restore them, or give the change a row in %s and list its lines in %s",
-Release.file(file), PAGE, FILE)
+                                + " Restore them, or give the change a row in %s and list its lines in %s",
+                        Release.file(file), PAGE, FILE)
                 .isEmpty();
     }
 

@@ -51,8 +51,6 @@ class LibraryJarsIT {
         otherPackages.removeAll(List.of("spring", "embedded"));
         otherPackages.removeAll(SERVICE);
         otherPackages.removeAll(INTERNAL);
-        // Only the deprecated package "lock" may remain. Its types are already checked, because signatures in the API
-        // refer to them.
-        assertThat(otherPackages).containsExactly("lock");
+        assertThat(otherPackages).isEmpty();
     }
 }

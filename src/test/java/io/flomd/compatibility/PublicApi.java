@@ -1,5 +1,6 @@
 package io.flomd.compatibility;
 
+import io.flomd.spring.FlomClientProperties;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Lists the API of the {@linkplain SupportedTypes supported types}, one type or member per line, with erased types as
- * in class files. A member or supertype that mentions an internal type is internal too, and is left out.
+ * in class files. A member or supertype that mentions an internal type is internal too, and is left out. So are the
+ * constructors of the starter's properties, which only Spring Boot calls.
  */
 final class PublicApi {
     private static final String OURS = "io.flomd.";
@@ -49,7 +51,8 @@ final class PublicApi {
         boolean isOpen = !type.isInterface() && !type.isEnum() && !Modifier.isFinal(type.getModifiers());
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
             int modifiers = constructor.getModifiers();
-            if ((Modifier.isPublic(modifiers) || (isOpen && Modifier.isProtected(modifiers)))
+            if (type.getNestHost() != FlomClientProperties.class
+                    && (Modifier.isPublic(modifiers) || (isOpen && Modifier.isProtected(modifiers)))
                     && isUsable(constructor.getParameterTypes())) {
                 lines.add(name + ".new" + parameters(constructor));
                 if (isOpen) {

@@ -22,23 +22,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The service starts with the application.yml of the latest release, and that release's HTTP requests and command lines still
- * get the same results.
+ * The service starts with the application.yml of the latest release, and that release's HTTP requests and command lines
+ * still get the same results.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ServiceCompatibilityTest {
@@ -56,7 +50,8 @@ class ServiceCompatibilityTest {
     void start() throws IOException {
         service = new SpringApplication(FlomApplication.class)
                 .run(
-                        "--spring.config.additional-location=" + Release.settings().toUri(),
+                        "--spring.config.additional-location="
+                                + Release.settings().toUri(),
                         "--flom.daemon.unicast-port=0",
                         "--flom.daemon.multicast-port=0",
                         "--server.port=0");

@@ -36,14 +36,19 @@ final class SupportedTypes {
 
     /** Returns the simple names in the first table or paragraph of a page's section on supported types. */
     static Set<String> namesIn(String page) throws IOException {
-        String list = Files.readString(Path.of("src/docs", page)).split(HEADING, 2)[1].split("\n\n", 2)[0];
+        String list =
+                Files.readString(Path.of("src/docs", page)).split(HEADING, 2)[1].split("\n\n", 2)[0];
         return TYPE.matcher(list).results().map(name -> name.group(1)).collect(Collectors.toSet());
     }
 
     /** Returns the public top-level types of these packages below {@code io.flomd}, without their subpackages. */
     static List<Class<?>> publicTypes(List<String> packages)
             throws IOException, URISyntaxException, ClassNotFoundException {
-        Path classes = Path.of(FlomClient.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path classes = Path.of(FlomClient.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         List<Class<?>> types = new ArrayList<>();
         for (String name : packages) {
             try (Stream<Path> files = Files.list(classes.resolve("io/flomd").resolve(name))) {

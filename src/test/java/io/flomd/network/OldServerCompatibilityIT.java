@@ -18,8 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -79,12 +77,15 @@ class OldServerCompatibilityIT {
                 "--server.port=" + httpPort, "--flom.discovery.enabled=false", "--flom.daemon.unicast-port=" + port));
         server = RunningProcess.start("server", command);
         HttpClient http = HttpClient.newHttpClient();
-        HttpRequest readiness = HttpRequest.newBuilder(URI.create(url + "/actuator/health/readiness")).build();
+        HttpRequest readiness = HttpRequest.newBuilder(URI.create(url + "/actuator/health/readiness"))
+                .build();
         await("a server that is ready")
                 .atMost(START_LIMIT)
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(() -> !server.isAlive()
-                        || http.send(readiness, HttpResponse.BodyHandlers.discarding()).statusCode() == 200);
+                        || http.send(readiness, HttpResponse.BodyHandlers.discarding())
+                                        .statusCode()
+                                == 200);
         assertThat(server.isAlive()).as(server::text).isTrue();
     }
 
@@ -121,7 +122,8 @@ class OldServerCompatibilityIT {
         flom(1, job + "-- false");
         flom(93, job + "-- true");
         assertThat(flom(93, "--jobs --failing --show-url=" + url)).contains("/import");
-        assertThat(flom(0, job + "--retries=1 --retry-after=100ms -- echo repeated")).contains("repeated");
+        assertThat(flom(0, job + "--retries=1 --retry-after=100ms -- echo repeated"))
+                .contains("repeated");
         assertThat(flom(0, job + "-- echo again")).doesNotContain("again");
     }
 

@@ -41,7 +41,7 @@ class RequestScriptTest {
     private static final int SEEDS = 50;
     private static final int THREADS = Integer.getInteger("script.threads", 4);
 
-    /** Options of the command that are deprecated, choose a server, change its output, or request no lock. */
+    /** Options of the command that choose a server, change its output, or request no lock. */
     private static final String OTHER_COMMAND_OPTIONS = """
             help version verbose config-file busy-status status progress quiet name-hint without-server socket-name \
             daemon-lifespan unicast-address unicast-port multicast-address multicast-port mount-point-vfs \
@@ -49,7 +49,7 @@ class RequestScriptTest {
             tcp-keepalive-intvl tcp-keepalive-probes heartbeat reconnect-timeout tls-certificate tls-private-key \
             tls-ca-certificate tls-check-peer-id ignore-signal signal-list daemon-trace-file command-trace-file \
             append-trace-file quiesce-exit immediate-exit unique-id debug-feature show json mine watch console release \
-            show-url help-all kill-mode replace give-back tls-check-host-name token-file service-name""";
+            show-url help-all kill-mode tls-check-host-name token-file service-name""";
 
     /** Options of scheduled jobs, which only the command offers, so no other interface can disagree with it. */
     private static final List<String> JOB_OPTIONS = List.of(
@@ -164,7 +164,6 @@ class RequestScriptTest {
         Stream<String> offered = Stream.of(LockRequest.class.getMethods())
                 .filter(method -> method.getReturnType() == LockRequest.class)
                 .filter(method -> !Modifier.isStatic(method.getModifiers()))
-                .filter(method -> !method.isAnnotationPresent(Deprecated.class))
                 .map(Method::getName);
 
         assertThat(offered).containsExactlyInAnyOrderElementsOf(used);

@@ -84,7 +84,6 @@ class ConnectionMetersTest {
                 .hasSize(Loss.values().length)
                 .allSatisfy(counter -> assertThat(counter.count())
                         .isEqualTo(MeterNames.of(why).equals(counter.getId().getTag("reason")) ? 1 : 0));
-        assertThat(registry.get("flom.connections.vanished").counter().count()).isEqualTo(why == Loss.VANISHED ? 1 : 0);
     }
 
     private double errors(String reason) {

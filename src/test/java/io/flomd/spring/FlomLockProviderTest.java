@@ -294,17 +294,6 @@ class FlomLockProviderTest {
     }
 
     @Test
-    void interruptsCallerOfTheProviderIfConfigured() {
-        SimpleLock lock = new FlomLockProvider(one.client, JobEnd.CONFIGURED, true)
-                .lock(job(LONG))
-                .orElseThrow();
-        CompletableFuture<Void> revocation = CompletableFuture.runAsync(() -> Instance.revokeAll(server));
-        assertThatExceptionOfType(InterruptedException.class).isThrownBy(new CountDownLatch(1)::await);
-        revocation.join();
-        lock.unlock();
-    }
-
-    @Test
     void extensionFailsWithoutServerAndLeavesLockUnlockable() {
         SimpleLock lock = lock(LONG, Duration.ZERO);
         place.freeze();

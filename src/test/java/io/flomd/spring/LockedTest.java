@@ -227,24 +227,16 @@ class LockedTest {
         });
     }
 
-    /** Methods that set the group with the current attribute and with the deprecated one. */
+    /** A method whose locks have a group. */
     interface Groups {
         @Locked(value = "x", and = "y", group = "main")
-        void present();
-
-        @SuppressWarnings("deprecation")
-        @Locked(value = "x", replacing = "main")
-        void earlier();
+        void grouped();
     }
 
     @Test
-    void acceptsBothCurrentAndDeprecatedAttributeForLockGroup() {
-        assertThat(Groups.class.getDeclaredMethods())
-                .extracting(method -> new LockedMethods(beans)
-                        .find(method, Groups.class)
-                        .request(null, new Object[0])
-                        .group())
-                .containsExactly("main", "main");
+    void passesGroupToTheRequest() throws NoSuchMethodException {
+        LockedMethod method = new LockedMethods(beans).find(Groups.class.getMethod("grouped"), Groups.class);
+        assertThat(method.request(null, new Object[0]).group()).isEqualTo("main");
     }
 
     @Test

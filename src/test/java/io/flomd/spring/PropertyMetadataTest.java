@@ -16,7 +16,6 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.configurationprocessor.ConfigurationMetadataAnnotationProcessor;
-import org.springframework.boot.context.properties.bind.Binder;
 
 /** Checks that the metadata file, which IDEs use to complete properties, matches {@link FlomClientProperties}. */
 class PropertyMetadataTest {
@@ -43,15 +42,6 @@ class PropertyMetadataTest {
         assertThat(task.call()).isTrue();
         GoldenFiles.check(
                 METADATA, Files.readString(classes.resolve("META-INF/spring-configuration-metadata.json")) + "\n");
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void usesDefaultTimeoutsWhenConstructorOmitsThem() {
-        FlomClientProperties bound = new Binder().bindOrCreate("flom.client", FlomClientProperties.class);
-        assertThat(new FlomClientProperties(
-                        "localhost", bound.lease(), "", "default", false, bound.leader(), bound.shedlock()))
-                .isEqualTo(bound);
     }
 
     private static final class Source extends SimpleJavaFileObject {

@@ -54,7 +54,7 @@ public final class Help {
     }
 
     public static String all() {
-        return USAGE + EXAMPLES + groups(Options.ALL, true) + deprecated() + FOOTER + "man flom explains the options.";
+        return USAGE + EXAMPLES + groups(Options.ALL, true) + FOOTER + "man flom explains the options.";
     }
 
     private static String groups(List<Option> options, boolean showsDefaults) {
@@ -70,16 +70,6 @@ public final class Help {
                     : "";
             String letter = option.letter == Option.NO_LETTER ? "" : "-" + option.letter + ", ";
             append(text, letter + option + value(option), option.summary + byDefault);
-        }
-        return text.toString();
-    }
-
-    private static String deprecated() {
-        StringBuilder text = new StringBuilder("\nDeprecated names:\n");
-        for (Option option : Options.ALL) {
-            if (!option.formerName.isEmpty()) {
-                append(text, "--" + option.formerName + value(option), "Use " + option + ".");
-            }
         }
         return text.toString();
     }

@@ -78,8 +78,6 @@ public abstract sealed class Option {
     public final @Nullable Action selects;
     /** The actions that use this option; empty if all actions accept it. */
     final List<Action> actions;
-    /** A deprecated name of this option; empty if there is none. */
-    final String formerName;
 
     private Option(Builder builder, Argument argument, String summary) {
         this.name = builder.name;
@@ -93,7 +91,6 @@ public abstract sealed class Option {
         this.key = builder.key;
         this.selects = builder.selects;
         this.actions = builder.actions;
-        this.formerName = builder.formerName;
     }
 
     /** Returns the values that the option allows; empty if they are not a fixed list. */
@@ -192,7 +189,6 @@ public abstract sealed class Option {
         private @Nullable FlomConfKey key;
         private @Nullable Action selects;
         private List<Action> actions;
-        private String formerName = "";
 
         Builder(OptionGroup group, String name, boolean isInOriginal) {
             this.group = group;
@@ -229,11 +225,6 @@ public abstract sealed class Option {
         /** Sets the actions that use the option, overriding the default of its group. */
         Builder usedBy(Action... values) {
             actions = List.of(values);
-            return this;
-        }
-
-        Builder formerly(String value) {
-            formerName = value;
             return this;
         }
 

@@ -35,7 +35,9 @@ final class OptionHints {
         return similar.isEmpty() ? SEE_HELP : "did you mean " + String.join(" or ", similar) + "?";
     }
 
-    /** Returns the flom equivalent of an option of flock or a similar tool, or null if there is none. */
+    /**
+     * Returns what replaces a removed option, or an option of flock or a similar tool. Returns null if nothing does.
+     */
     private static @Nullable String equivalent(String spelling) {
         return switch (spelling) {
             case "-w", "--wait", "--timeout" -> TIMEOUT;
@@ -51,6 +53,8 @@ final class OptionHints {
             case "--ttl" ->
                 "--hold=TIME limits how long a command runs, and --lease=TIME is the time to live of a lease";
             case "--list", "--ls" -> "to list the locks, use --show";
+            case "--replace" -> "to supersede older requests that are waiting, use --group=NAME";
+            case "--give-back" -> "to release a reservation, use --release-key=KEY";
             default -> null;
         };
     }

@@ -91,7 +91,6 @@ public final class Options {
             .byDefault("0")
             .integer(Argument.N, "0 to 9. Higher-priority requests are granted first."));
     public static final Option.Text GROUP = add(own(OptionGroup.WAIT, "group")
-            .formerly("replace")
             .text(Argument.NAME, "Supersede older requests in this group that are waiting for the same lock."));
     public static final Option.Flag TAKE_OVER = add(own(OptionGroup.WAIT, "take-over")
             .flag("Take the lock away from its current holder. Requires --reason and an operator token."));
@@ -155,7 +154,6 @@ public final class Options {
             .selects(Action.EXTEND)
             .text(Argument.KEY_AND_TIME, "Set the remaining time of a reservation."));
     public static final Option.Text RELEASE_KEY = add(own(OptionGroup.LEASE, "release-key")
-            .formerly("give-back")
             .selects(Action.RELEASE_KEY)
             .text(Argument.KEY, "Release a reservation."));
 
@@ -354,10 +352,10 @@ public final class Options {
         return option;
     }
 
-    /** Returns the option with this current or deprecated name; null if there is none. */
+    /** Returns the option with this name; null if there is none. */
     public static @Nullable Option named(String name) {
         for (Option option : DECLARED) {
-            if (option.name.equals(name) || (!name.isEmpty() && option.formerName.equals(name))) {
+            if (option.name.equals(name)) {
                 return option;
             }
         }

@@ -46,11 +46,7 @@ public record CredentialFilter(
         @Nullable ReactiveAuthenticationManager provider,
         Consumer<HttpEvent> listener)
         implements WebFilter {
-    /**
-     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-     * name.
-     */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.CredentialFilter");
+    private static final Logger LOG = LoggerFactory.getLogger(CredentialFilter.class);
 
     private static final String BEARER = "Bearer";
     /**

@@ -30,11 +30,7 @@ import org.springframework.context.event.EventListener;
  * file that only this user and root can read. The {@code flom} command reads the token from that file. Thread-safe.
  */
 public final class LocalOperatorToken {
-    /**
-     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-     * name.
-     */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.LocalOperatorToken");
+    private static final Logger LOG = LoggerFactory.getLogger(LocalOperatorToken.class);
 
     private static final int DEFAULT_PORT = 8080;
     private static final Executor IN_ONE_HOUR = CompletableFuture.delayedExecutor(1, TimeUnit.HOURS);

@@ -21,11 +21,7 @@ import reactor.netty.http.server.HttpServerRequest;
  * once if a request seems to come from a proxy. Thread-safe.
  */
 public final class LoopbackTrust {
-    /**
-     * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-     * name.
-     */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.LoopbackTrust");
+    private static final Logger LOG = LoggerFactory.getLogger(LoopbackTrust.class);
 
     private static final String FORWARDED_BY = "X-Forwarded-";
 

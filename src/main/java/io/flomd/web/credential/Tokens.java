@@ -118,11 +118,7 @@ public record Tokens(List<Source> sources, @Nullable NamedClients clients, Accep
 
         private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
-        /**
-         * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-         * name.
-         */
-        private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.Tokens$Source");
+        private static final Logger LOG = LoggerFactory.getLogger(Source.class);
 
         /** Returns the source of a configured token, which may be empty. */
         public static Source ofText(Role role, String token) {
@@ -164,11 +160,7 @@ public record Tokens(List<Source> sources, @Nullable NamedClients clients, Accep
      * Thread-safe.
      */
     static final class TokenFile {
-        /**
-         * This logger keeps the name that it had in earlier releases, because users' logging settings may refer to that
-         * name.
-         */
-        private static final Logger LOG = LoggerFactory.getLogger("io.flomd.admin.credential.Tokens$TokenFile");
+        private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
         private static final int MAX_FILE = 4_096;
 

@@ -306,10 +306,14 @@ class CommandLineTest {
     }
 
     @Test
-    void deprecatedOptionsAreAliasesOfCurrentOnes() throws CommandFailure {
-        CommandLine options = CommandLine.parse(new String[] {"--replace=main", "--give-back", "key"});
-        assertThat(options.text(Options.GROUP)).isEqualTo("main");
-        assertThat(options.text(Options.RELEASE_KEY)).isEqualTo("key");
+    void removedOptionsNameTheirReplacements() {
+        CommandRun replace = CommandRun.of("--replace=main", "--", "true");
+        CommandRun giveBack = CommandRun.of("--give-back", "key");
+
+        assertThat(replace.exitStatus()).isEqualTo(99);
+        assertThat(replace.out() + replace.err()).contains("Unknown option --replace", "use --group=NAME");
+        assertThat(giveBack.exitStatus()).isEqualTo(99);
+        assertThat(giveBack.out() + giveBack.err()).contains("Unknown option --give-back", "use --release-key=KEY");
     }
 
     @Test

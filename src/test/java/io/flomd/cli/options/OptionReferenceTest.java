@@ -88,8 +88,7 @@ class OptionReferenceTest {
         String usage =
                 (option.letter == Option.NO_LETTER ? "" : "-" + option.letter + ", ") + option + Help.value(option);
         String description = option.summary.replaceAll("--[a-z-]+|~?/[a-z/.]*[a-z]|[A-Z]+_[A-Z_]+", "`$0`")
-                + (option.defaultValue.isEmpty() ? "" : " Default: " + option.defaultValue + ".")
-                + (option.formerName.isEmpty() ? "" : " Deprecated alias: `--" + option.formerName + "`.");
+                + (option.defaultValue.isEmpty() ? "" : " Default: " + option.defaultValue + ".");
         return "| `" + usage.replace("|", "\\|") + "` | " + description + " |\n";
     }
 
@@ -137,9 +136,7 @@ class OptionReferenceTest {
     }
 
     private static String spellings(Option option) {
-        return (option.letter == Option.NO_LETTER ? "" : "-" + option.letter + "|")
-                + option
-                + (option.formerName.isEmpty() ? "" : "|--" + option.formerName);
+        return (option.letter == Option.NO_LETTER ? "" : "-" + option.letter + "|") + option;
     }
 
     private static String completion(Option option) {

@@ -38,7 +38,7 @@ class OptionRulesTest {
                 "-X -r /a | -r has no effect with -X (--immediate-exit); -X shuts the server down. For an exclusive lock, omit it or use -l EX",
                 "-v -r /a -- job | -v (--version) does not run a command, but 'job' was given; -v prints the version, and -V is verbose",
                 "--take -- job | --take does not run a command, but 'job' was given; --hold=TIME limits how long a command runs",
-                "--give-back k job | --give-back does not run a command, but 'job' was given",
+                "--release-key k job | --release-key does not run a command, but 'job' was given",
                 "--show /a /b | --show does not run a command, but '/b' was given",
                 "--take --release-key k | --take and --release-key are separate actions; run flom once for each",
                 "--release 5 --release 6 | --release and --release are separate actions; run flom once for each",
@@ -55,7 +55,7 @@ class OptionRulesTest {
             value = {
                 "-a host -d 0 -V --tcp-keepalive-time=5 --show | SHOW",
                 "--release=5 --reason=x --json | RELEASE",
-                "-o 1m --give-back=k | RELEASE_KEY",
+                "-o 1m --release-key=k | RELEASE_KEY",
                 "-r /a --version | DESCRIBE",
                 "-x -x | QUIESCE_EXIT",
                 "-r /a -o 1 -o 2 job | RUN",
@@ -72,7 +72,7 @@ class OptionRulesTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "-r /a --give-back=k | -r has no effect with --give-back; omit it",
+                "-r /a --release-key=k | -r has no effect with --release-key; omit it",
                 "-r /a -o 1s -r /b -o 2s job | --resource-timeout applies to all locks of a request, but has several values; the last one counts",
                 "-r /new -r /old -l PR job | -l PR applies to all names; put it before the first name, or give each name its own",
                 "--release-key k --keep=1h | --keep has no effect with --release-key; omit it",
