@@ -1,7 +1,6 @@
 package io.flomd.client;
 
 import io.flomd.client.connection.LockAcquirer.Grant;
-import io.flomd.client.failover.Refusals;
 import io.flomd.client.lease.LeaseLockHandle;
 import io.flomd.client.transport.AsyncThreads;
 import io.flomd.client.transport.DaemonThread;
@@ -17,15 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Implements the asynchronous methods of {@link FlomClient}: acquiring a lock, and running work under it. */
 @SuppressWarnings("FutureReturnValueIgnored") // results are reported through the returned futures
 final class AsyncLocks {
-    /** Acquires the locks one at a time if the server does not support compound requests. May block. */
-    interface Fallback {
-        HeldLock acquire(LockNotAcquiredException refusal) throws InterruptedException;
-    }
-
     private AsyncLocks() {}
 
-    static CompletableFuture<HeldLock> of(
-            LeaseLockHandle acquisition, Function<Grant, HeldLock> hold, Fallback fallback) {
+    static CompletableFuture<HeldLock> of(LeaseLockHandle acquisition, Function<Grant, HeldLock> hold) {
         LockFuture lock = new LockFuture();
         lock.withdrawBy(acquisition::drop);
         acquisition.decision.thenAcceptAsync(
@@ -34,12 +27,7 @@ final class AsyncLocks {
                     try {
                         grant = decision.get();
                     } catch (RuntimeException | Error e) {
-                        if (e instanceof LockNotAcquiredException refusal
-                                && refusal.scope() == Refusals.Scope.UNSUPPORTED) {
-                            completeOnThread(lock, () -> fallback.acquire(refusal));
-                        } else {
-                            lock.refuse(e);
-                        }
+                        lock.refuse(e);
                         return;
                     }
                     complete(lock, () -> hold.apply(grant));

@@ -10,8 +10,8 @@ import java.util.concurrent.locks.ReadWriteLock;
  * {@link IllegalMonitorStateException}.
  *
  * <p>A writer may also lock the read lock. If it then unlocks the write lock, it is downgraded to a reader atomically.
- * If the server does not support {@linkplain HeldLock#downgrade downgrades}, other readers wait until the thread has
- * unlocked both.
+ * With the original FLoM daemon, which has no {@linkplain HeldLock#downgrade downgrades}, other readers wait until the
+ * thread has unlocked both.
  *
  * <p>A reader cannot upgrade: it must unlock before it writes. Otherwise {@code tryLock} returns false immediately, and
  * {@code lock} throws an {@link IllegalStateException} instead of waiting forever.

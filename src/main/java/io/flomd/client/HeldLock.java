@@ -335,7 +335,7 @@ public final class HeldLock implements AutoCloseable {
      * @throws LockLostException if the lock is already lost
      * @throws IllegalStateException if the lock was released
      * @throws FlomException if the server refuses, because a request {@linkplain LockRequest#under under} this lock
-     *     needs the stronger mode or because the server is older than flomd 1.0.0. The lock then keeps its mode
+     *     needs the stronger mode or because the server is the original FLoM daemon. The lock then keeps its mode
      */
     public void downgrade(LockMode weaker) {
         requireHeld();

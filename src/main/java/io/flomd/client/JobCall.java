@@ -49,8 +49,6 @@ public final class JobCall {
 
     private static final long LATE_REPORT_CHECK_MILLIS = 500;
     private static final long FIRST_ATTEMPT_CHECK_MILLIS = 100;
-    private static final String NOT_DELAYED =
-            "this retry was not delayed, because that requires flomd 1.3.0 and table level 7";
 
     private final FlomClient client;
     private final LeaseDriver lease;
@@ -71,13 +69,12 @@ public final class JobCall {
     /** The server's latest description of the run. */
     private String state = "";
 
-    /** What the questions add to {@link #first}, until a server turns out not to support it. */
-    private JobMessage.Details details;
+    /** What the questions add to {@link #first}. */
+    private final JobMessage.Details details;
 
     /** Until this time of the call, an earlier run may only seem to be going, because its report is late. */
     private long lateReportUntilMillis;
 
-    private boolean lacksRetryDelay;
     private boolean hasStartedOver;
     private JobVerdict verdict = JobVerdict.DUE;
     private long retryInMillis;
@@ -143,8 +140,6 @@ public final class JobCall {
             if (lock == null) {
                 warnings.forEach(OutageLog::warn);
                 return false;
-            } else if (isUndelayedRetry()) {
-                OutageLog.warn(subject() + NOT_DELAYED);
             }
             try {
                 work.run(lock);
@@ -158,11 +153,6 @@ public final class JobCall {
             }
             return true;
         }
-    }
-
-    private boolean isUndelayedRetry() {
-        // A server of 1.2.0 tells only in its description that an attempt is not the first.
-        return lacksRetryDelay && state.startsWith("attempt ");
     }
 
     /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
@@ -318,9 +308,7 @@ public final class JobCall {
 
     private boolean tryBegin() throws InterruptedException {
         // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
-        boolean hasBegun = ask(Step.BEGIN, Long.MAX_VALUE) == JobVerdict.STARTED;
-        addWarning(hasBegun && isUndelayedRetry() ? NOT_DELAYED : null);
-        return hasBegun;
+        return ask(Step.BEGIN, Long.MAX_VALUE) == JobVerdict.STARTED;
     }
 
     private FlomException whyNotBegun() {
@@ -475,13 +463,28 @@ public final class JobCall {
                 step == Step.BEGIN ? serverWait(limitMillis).rule.finishingWork() : serverWait(limitMillis).rule;
         FlomMessage.LockAnswer answer =
                 send(step, 0, Call.begin(client.settings(), true).waiting(wait));
-        if (verdictOf(answer) != JobVerdict.REFUSED || first.with(details).isPlain()) {
-            return answer;
+        if (step == Step.CHECK && verdictOf(answer) == JobVerdict.REFUSED && acceptsPlainCheck(wait)) {
+            throw serverTooOld();
         }
-        // A server below table level 7 refuses the details. Any other refusal will be repeated without them.
-        lacksRetryDelay = details.retryAfterMillis() > 0;
-        details = JobMessage.Details.NONE;
-        return question(step, limitMillis);
+        return answer;
+    }
+
+    /**
+     * Finds out whether only the details were refused. A server below table level 7 refuses them with the same verdict
+     * that it has for an access rule or a wrong clock.
+     */
+    private boolean acceptsPlainCheck(WaitRule wait) throws InterruptedException {
+        FlomMessage.LockAnswer answer = client.calls.ask(
+                Call.begin(client.settings(), true).waiting(wait),
+                server -> server.tellJob(secret, first.next(Step.CHECK, elapsedMillis(), 0)));
+        return verdictOf(answer) != JobVerdict.REFUSED;
+    }
+
+    private FlomException serverTooOld() {
+        return new FlomException(
+                ReturnCode.PROTOCOL_LEVEL_MISMATCH,
+                subject() + "the server cannot run this job once per period or run ID; " + Refusals.UPGRADE
+                        + ", and let its table level rise to 7");
     }
 
     private FlomMessage.LockAnswer send(Step step, int status, Call call) throws InterruptedException {
@@ -499,10 +502,7 @@ public final class JobCall {
         LeaseReplyAttributes reply = answer.lease();
         JobVerdict latest = verdictOf(answer);
         if (reply == null || latest == null) {
-            throw new FlomException(
-                    ReturnCode.PROTOCOL_LEVEL_MISMATCH,
-                    subject()
-                            + "the server cannot run a job once per period or run ID; that requires flomd 1.2.0 or later");
+            throw serverTooOld();
         }
         state = EscapedText.plain(Refusals.why(reply));
         holder = answer.holder() == null ? null : EscapedText.plain(answer.holder());

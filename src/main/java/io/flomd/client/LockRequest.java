@@ -469,10 +469,7 @@ public final class LockRequest {
         return all;
     }
 
-    /**
-     * Whether this is a compound request: it has several locks, or refers to held locks. Compound requests need flomd
-     * 1.0.0 or later (table level 4).
-     */
+    /** Whether this is a compound request: it has several locks, or refers to held locks. */
     boolean isCompound() {
         return !others.isEmpty() || lock.under() != null || !options.beside().isEmpty();
     }

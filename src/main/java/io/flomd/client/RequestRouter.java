@@ -62,10 +62,7 @@ final class RequestRouter {
         CompletableFuture<HeldLock> lock;
         try {
             LeaseLockHandle acquisition = new LeaseLockHandle(lease, request, admitted, null);
-            lock = AsyncLocks.of(
-                    acquisition,
-                    grant -> hold(request, false, grant),
-                    refusal -> acquireOneByOne(request, call, refusal));
+            lock = AsyncLocks.of(acquisition, grant -> hold(request, false, grant));
             CompletableFuture<Void> unused = acquisition.decision.thenRun(
                     () -> limit.leave(request, call, acquisition.failure(), System.nanoTime()));
         } catch (RuntimeException | Error e) {

@@ -3,6 +3,7 @@ package io.flomd.client;
 import io.flomd.client.connection.LockHandle;
 import io.flomd.client.connection.Losses;
 import io.flomd.client.failover.Call;
+import io.flomd.client.failover.Refusals;
 import io.flomd.client.transport.RunAll;
 import io.flomd.client.transport.SleepDetector;
 import io.flomd.client.transport.Times;
@@ -20,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several locks that the client acquires one at a time, always in the same order. This is the fallback for servers that
- * do not support compound requests, and for requests that are too large for one message.
+ * Several locks that the client acquires one at a time, always in the same order. This is the fallback for the original
+ * FLoM daemon, which has no compound requests, and for requests that are too large for one message.
  *
  * <p>Without a lease, each lock has its own connection, because revoking a lock closes its connection.
  *
@@ -69,8 +70,8 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
     static void requireSafe(LockRequest request, @Nullable LockNotAcquiredException unsupported) {
         String unsafe = request.isCompound() ? unsafeOption(request) : null;
         if (unsafe != null && unsupported != null) {
-            throw unsupported.adding(
-                    "; upgrade it, because locks cannot safely be taken one by one for a request " + unsafe);
+            throw unsupported.adding("; " + Refusals.UPGRADE
+                    + ", because locks cannot safely be taken one by one for a request " + unsafe);
         } else if (unsafe != null) {
             throw new IllegalArgumentException("resource '" + request.resource() + "': a request " + unsafe
                     + " can have at most " + MAX_PARTS + " locks and a size of " + MAX_REQUEST_BYTES + " bytes");

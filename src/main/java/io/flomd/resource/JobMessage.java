@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param retries how many failed or lost attempts may precede this caller's
  * @param overdueMillis how long after a success the job is overdue; 0 if the caller does not say
  * @param status the exit status, with {@link Step#END}
- * @param details {@link Details#NONE} in a plain message, which is all that a server below table level 7 accepts
+ * @param details {@link Details#NONE} in a plain message, such as a report or an entry of a log below table level 7
  */
 public record JobMessage(
         Step step,
@@ -115,7 +115,7 @@ public record JobMessage(
         }
     }
 
-    /** Returns a later message of the same call. A report is always plain, so that every server stores it. */
+    /** Returns a later message of the same call. A report is always plain, because it needs no details. */
     public JobMessage next(Step nextStep, long elapsedMillis, int exitStatus) {
         return new JobMessage(
                 nextStep,

@@ -143,10 +143,7 @@ final class LockSelection {
                     + " locks that block it, and at most " + MAX_BESIDE
                     + " are allowed; acquire it before those locks");
         }
-        LockRequest beside = missing.beside(own.toArray(HeldLock[]::new));
-        // Old servers ignore the "beside" option, so there an upgrade is blocked by the thread's own lock. Let the
-        // upgrade wait for 1 ms, so that such a server reports a deadlock instead of a busy lock.
-        return acquire(isUpgrade && !beside.mayWait() ? beside.waitingAtMost(Duration.ofMillis(1)) : beside, isUpgrade);
+        return acquire(missing.beside(own.toArray(HeldLock[]::new)), isUpgrade);
     }
 
     /**
@@ -242,7 +239,7 @@ final class LockSelection {
         try {
             return client.acquire(asked).toHold(asked);
         } catch (LockNotAcquiredException e) {
-            // The names are busy, or the server is too old to support "beside".
+            // The caller then keeps the names through its existing locks.
             return null;
         }
     }

@@ -460,23 +460,6 @@ class FlomScriptIT extends FlomScriptFixture {
         }
     }
 
-    /** An installation may have a new script together with an old jar. */
-    @Test
-    void newLauncherScriptWorksWithJarFromEarlierRelease() throws Exception {
-        SystemRequirements.requireProc();
-        Path java = Files.createDirectories(dir.resolve("old/bin")).resolve("java");
-        Files.writeString(java, """
-                #!/bin/sh
-                for word; do case $word in -Dflom.launcher=*) out=${word#*=}; out=${out%,*} ;; esac; done
-                printf 'shift 7\\nwords-end\\nset FLOM_COMMAND_MARK 1.a\\nwatch 5000\\nrun\\n' >&$out
-                while read -r line; do case $line in end*) break ;; esac; done
-                echo exit 0 >&$out
-                """);
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        assertThat(script.run("export JAVA_HOME='" + dir.resolve("old") + "'", "flom -- echo ran"))
-                .isEqualTo(new CommandRun(0, "ran\n", ""));
-    }
-
     @Test
     void releasesLockWhenLeaseKeyCannotBePrinted() throws Exception {
         server.close();

@@ -109,16 +109,16 @@ class ChildLocksTest extends ClientFixture {
     }
 
     /**
-     * The server stores a child lock under the internal name PARENT~TOKEN/CHILD. Clients of earlier releases lock that
-     * name directly.
+     * The server stores a child lock under the internal name PARENT~TOKEN/CHILD. A request for that name must not
+     * bypass the child lock.
      */
     @Test
-    void childLockConflictsWithSameLockRequestedInOldNameFormat() throws Exception {
+    void childLockConflictsWithSameLockRequestedByItsInternalName() throws Exception {
         HeldLock parent = client(true).acquire(PROD);
         LockRequest filed = LockRequest.ofText("/prod~" + parent.token().orElseThrow() + "/db");
 
-        try (HeldLock earlier = client(false).acquire(filed)) {
-            assertThat(earlier.isHeld()).isTrue();
+        try (HeldLock direct = client(false).acquire(filed)) {
+            assertThat(direct.isHeld()).isTrue();
             assertThat(client(false).tryAcquire(DB.under(parent).notWaiting())).isEmpty();
         }
         client(false).acquire(DB.under(parent));

@@ -8,6 +8,7 @@ import io.flomd.access.AccessRules;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobVerdict;
 import io.flomd.server.TestServer;
+import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
@@ -39,7 +40,6 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @MostlyWaits
@@ -324,26 +324,6 @@ class JobCallTest {
     }
 
     @Test
-    void sendsNoDetailsToTheLogOfTableLevel6AndWarnsOnlyWhenARetryIsNotDelayed() throws Exception {
-        server.close();
-        server = new TestServer(6, LIMITS, AccessRules.of(List.of()), (command, effects) -> {});
-        FlomClient client = client(System.currentTimeMillis() - MIDNIGHT);
-        for (int retries = 0; retries <= 1; retries++) {
-            JobCall call = new JobCall(client, JOB, DAILY.withRetries(1, LIMIT), outage -> {});
-            HeldLock lock = call.acquire();
-            assertThat(call.warnings())
-                    .filteredOn(warning -> warning.contains("table level 7"))
-                    .hasSize(retries);
-            call.end(3);
-            lock.release();
-        }
-        assertThat(logOf(() -> run(client, DAILY.withRetries(2, LIMIT)))).contains("not delayed");
-        assertThat(server.applied)
-                .noneMatch(command -> command instanceof LeaseCommand.TellJob told
-                        && !told.message().isPlain());
-    }
-
-    @Test
     void skipAfterAChangeOfThePeriodIsLogged() throws Exception {
         run(client(0), DAILY);
         long later = Duration.ofHours(2).toMillis();
@@ -461,13 +441,13 @@ class JobCallTest {
                 .hasMessageContainingAll("2027-12-30", "2026-12-30", "at most 10m");
     }
 
-    @ParameterizedTest
-    @CsvSource({"5, deny what=shutdown, until all nodes run flomd 1.2.0", "6, deny what=lock, an access rule denies it"
-    })
-    void serverExplainsRefusalAndRecordsNothing(int level, String rule, String reason) {
+    @Test
+    void serverExplainsRefusalAndRecordsNothing() {
         server.close();
-        server = new TestServer(level, LIMITS, AccessRules.of(List.of(rule)), (command, effects) -> {});
-        assertThatThrownBy(() -> run(client(0), DAILY)).hasMessageContaining(reason);
+        server = new TestServer(
+                LockTable.NEWEST_LEVEL, LIMITS, AccessRules.of(List.of("deny what=lock")), (command, effects) -> {});
+        assertThatThrownBy(() -> run(client(0), DAILY))
+                .hasMessageEndingWith("an access rule denies it (flom.access.rules)");
         assertThat(server.applied).noneMatch(LeaseCommand.TellJob.class::isInstance);
     }
 }

@@ -97,7 +97,7 @@ class RequestOptionsTest extends ClientFixture {
      * therefore checks which kind of server it is connected to.
      */
     @Test
-    void explainsRefusalWhenOldServerDoesNotSupportOptions() throws Exception {
+    void explainsRefusalWhenOriginalServerDoesNotSupportOptions() throws Exception {
         for (String reason : List.of("hotfix", "\u7dca\u6025".repeat(100))) {
             try (ScriptedServer old = new ScriptedServer(
                             ScriptedServer.first(ReturnCode.INVALID_RESOURCE_NAME.code()), new ScriptedServer.Close());
@@ -105,8 +105,8 @@ class RequestOptionsTest extends ClientFixture {
                             new FlomClient(ClientSettings.of(new ServerAddress.Tcp("127.0.0.1", old.port())))) {
                 assertThatThrownBy(() -> client.acquire(DEPLOY.withReason(reason)))
                         .isInstanceOf(LockNotAcquiredException.class)
-                        .hasMessageContaining("it runs an earlier release that does not support the options of this"
-                                + " request, or its access rules deny this client the lock");
+                        .hasMessageContaining(
+                                "its access rules deny this client the lock; if the server is too old for the options of this request, upgrade the server to flomd 1.3.0 or later");
                 assertThat(old.received())
                         .hasSize(1)
                         .allSatisfy(message -> assertThat(message.getBytes(StandardCharsets.UTF_8))

@@ -28,16 +28,22 @@ abstract class SeveralLocksContract extends ClientFixture {
         super(server);
     }
 
+    /** Combines these locks into a request that is granted in the way that the subclass tests. */
+    LockRequest several(LockRequest first, LockRequest... more) {
+        return first.and(more);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void acquiresAndReleasesAllLocksTogether(boolean hasLease) throws Exception {
         FlomClient client = client(hasLease);
-        try (HeldLock lock = client.acquire(B.and(A.and(LockRequest.of("red.green"))))) {
+        try (HeldLock lock = client.acquire(several(B, A.and(LockRequest.of("red.green"))))) {
             assertThat(held()).containsExactlyInAnyOrder("a", "b", "red.green");
             assertThat(lock.isHeld()).isTrue();
             assertThat(lock.elements()).containsExactly("red");
-            assertThat(lock.parts()).extracting(part -> part.resource().text()).containsExactly("a", "b", "red.green");
-            assertThat(lock.token()).isEqualTo(lock.parts().get(2).token());
+            assertThat(lock.parts()).extracting(part -> part.resource().text()).startsWith("a", "b", "red.green");
+            assertThat(lock.token())
+                    .isEqualTo(lock.parts().get(lock.parts().size() - 1).token());
         }
         await().atMost(LIMIT).until(() -> held().isEmpty());
     }
@@ -47,11 +53,11 @@ abstract class SeveralLocksContract extends ClientFixture {
     void holdsNoneOfTheLocksWhenRequestForSeveralLocksFails(boolean hasLease) throws Exception {
         HeldLock busy = client(false).acquire(B);
         FlomClient client = client(hasLease);
-        assertThat(client.tryAcquire(A.and(B).notWaiting())).isEmpty();
-        assertThatThrownBy(() -> client.acquire(A.and(B).waitingAtMost(Duration.ofMillis(300))))
+        assertThat(client.tryAcquire(several(A, B).notWaiting())).isEmpty();
+        assertThatThrownBy(() -> client.acquire(several(A, B).waitingAtMost(Duration.ofMillis(300))))
                 .isInstanceOf(LockNotAcquiredException.class)
                 .hasMessageContaining("after 300 ms");
-        CompletableFuture<HeldLock> waiting = client.acquireAsync(A.and(B));
+        CompletableFuture<HeldLock> waiting = client.acquireAsync(several(A, B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
         waiting.cancel(true);
         await().atMost(LIMIT).untilAsserted(() -> assertThat(held()).containsExactly("b"));
@@ -62,7 +68,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     @ValueSource(booleans = {false, true})
     void avoidsDeadlockWhenLocksAreRequestedInOppositeOrder(boolean hasLease) throws Exception {
         List<CompletableFuture<Void>> all = new ArrayList<>();
-        for (LockRequest request : List.of(A.and(B), B.and(A), A.and(B), B.and(A))) {
+        for (LockRequest request : List.of(several(A, B), several(B, A), several(A, B), several(B, A))) {
             FlomClient client = client(hasLease);
             all.add(CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < 20; i++) {
@@ -82,7 +88,8 @@ abstract class SeveralLocksContract extends ClientFixture {
     void multiLockRequestDoesNotDeadlockWithWaiterForParentPath(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both = client(hasLease)
-                .acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
+                .acquireAsync(
+                        several(LockRequest.ofText("/t/a"), LockRequest.ofText("/t/b"), LockRequest.ofText("/t/c")));
         await().atMost(LIMIT).until(() -> waiters() == 1);
         CompletableFuture<HeldLock> tree = client(false).acquireAsync(LockRequest.ofText("/t"));
         await().atMost(LIMIT).until(() -> waiters() == 2);
@@ -101,7 +108,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     void requestHoldingOneOfTwoLocksDoesNotDeadlockWithHigherPriorityWaiter(boolean hasLease) throws Exception {
         HeldLock second = client(false).acquire(LockRequest.ofText("/t/b"));
         CompletableFuture<HeldLock> both =
-                client(hasLease).acquireAsync(LockRequest.ofText("/t/a").and(LockRequest.ofText("/t/b")));
+                client(hasLease).acquireAsync(several(LockRequest.ofText("/t/a"), LockRequest.ofText("/t/b")));
         await().atMost(LIMIT).until(() -> waiters() == 1);
         CompletableFuture<Void> tree = client(false)
                 .acquireAsync(LockRequest.ofText("/t").withPriority(9))
@@ -115,7 +122,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void reportsWholeRequestAsLostWhenOneLockIsLost(boolean hasLease) throws Exception {
-        HeldLock lock = client(hasLease).acquire(A.and(B));
+        HeldLock lock = client(hasLease).acquire(several(A, B));
         List<LockLoss> losses = new CopyOnWriteArrayList<>();
         lock.onLost(losses::add);
         revoke(A);
@@ -134,7 +141,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     @Test
     void notifiesLossListenerOnlyOnceForMultiLockRequest() throws Exception {
         FlomClient client = client(false);
-        HeldLock lock = client.acquire(A.and(B));
+        HeldLock lock = client.acquire(several(A, B));
         List<LockLoss.Kind> losses = new ArrayList<>();
         lock.onLost(loss -> {
             losses.add(loss.kind());
@@ -148,7 +155,7 @@ abstract class SeveralLocksContract extends ClientFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void releasesOneLockOfARequestWithoutReleasingTheOther(boolean hasLease) throws Exception {
-        HeldLock both = client(hasLease).acquire(A.and(B));
+        HeldLock both = client(hasLease).acquire(several(A, B));
 
         both.parts().get(0).release();
 
@@ -164,7 +171,7 @@ abstract class SeveralLocksContract extends ClientFixture {
         client(false).acquire(B);
         FlomClient client = client(true);
         client.acquire(LockRequest.ofText("mine"));
-        CompletableFuture<HeldLock> both = client.acquireAsync(A.and(B));
+        CompletableFuture<HeldLock> both = client.acquireAsync(several(A, B));
         await().atMost(LIMIT).until(() -> waiters() == 1);
 
         client.leave(Duration.ofHours(1));
@@ -181,10 +188,10 @@ abstract class SeveralLocksContract extends ClientFixture {
         FlomClient client = client(hasLease);
 
         assertThatExceptionOfType(LockNotAcquiredException.class)
-                .isThrownBy(() -> client.acquire(A.and(B).notWaiting()))
+                .isThrownBy(() -> client.acquire(several(A, B).notWaiting()))
                 .satisfies(busy -> assertThat(busy.resource()).isEqualTo("b"))
                 .satisfies(busy -> assertThat(busy.holder()).endsWith("(has b)"));
-        assertThat(client.holder(A.and(B))).get().asString().endsWith("(has b)");
+        assertThat(client.holder(several(A, B))).get().asString().endsWith("(has b)");
     }
 
     @ParameterizedTest

@@ -4,112 +4,122 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.access.AccessRules;
 import io.flomd.resource.LockMode;
-import io.flomd.server.TestServer;
-import io.flomd.table.LockTable;
 import io.flomd.testing.MostlyWaits;
+import io.flomd.wire.FlomMessage;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the fallback for servers that cannot grant several locks atomically (table level below 4). The client must
+ * Checks the fallback for the original FLoM daemon, which cannot grant several locks atomically. The client must
  * acquire the locks one at a time or refuse the request.
  */
 @MostlyWaits
-class SeveralLocksFallbackTest extends SeveralLocksContract {
-    SeveralLocksFallbackTest() {
-        super(new TestServer(LockTable.LEVEL_3, LIMITS, AccessRules.of(List.of()), (command, effects) -> {}));
+class SeveralLocksFallbackTest extends ClientFixture {
+    private static final LockRequest A = LockRequest.ofText("a");
+    private static final LockRequest B = LockRequest.ofText("b");
+
+    @AutoClose
+    private final RequestRewriter daemon;
+
+    SeveralLocksFallbackTest() throws IOException {
+        daemon = new RequestRewriter(server.address(), SeveralLocksFallbackTest::asFlomReadsIt);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void reacquiresFirstLockIfItIsRevokedWhileWaitingForTheSecond(boolean hasLease) throws Exception {
-        HeldLock busy = client(false).acquire(B);
-        CompletableFuture<HeldLock> both = client(hasLease).acquireAsync(A.and(B));
-        await().atMost(LIMIT).until(() -> waiters() == 1);
-        revoke(A);
-        await().atMost(LIMIT).until(() -> !held().contains("a") && waiters() == 1);
-        busy.release();
-        HeldLock lock = both.get(60, TimeUnit.SECONDS);
-        assertThat(lock.isHeld()).isTrue();
-        assertThat(held()).containsExactlyInAnyOrder("a", "b");
+    /** FLoM ignores unknown attributes. A request with options or a lease has a name that FLoM refuses. */
+    private static FlomMessage.LockRequest asFlomReadsIt(FlomMessage.LockRequest request) {
+        return new FlomMessage.LockRequest(
+                request.peerId(),
+                request.options() == null && request.lease() == null ? request.name() : RequestRewriter.INVALID_NAME,
+                request.mode(),
+                request.mayWait(),
+                request.quantity(),
+                request.mayCreate(),
+                request.lifespanMillis(),
+                false);
+    }
+
+    @Override
+    ClientSettings.Builder settings() {
+        return ClientSettings.builder(daemon.address());
     }
 
     @Test
-    void refusesAdvancedMultiLockOptionsWhenServerIsTooOld() throws Exception {
-        FlomClient client = client(true);
-        HeldLock parent = client.acquire(LockRequest.ofText("/prod"));
-        Map<String, LockRequest> unsafe = Map.of(
-                "with a maximum hold time", A.and(B).holdFor(Duration.ofMinutes(1)),
-                "that are kept", A.and(B).keepFor(Duration.ofMinutes(1)),
-                "in a group", A.and(B).withGroup("main"),
-                "under another lock", LockRequest.ofText("/prod/db").under(parent));
-
-        unsafe.forEach((option, request) -> {
-            assertThatThrownBy(() -> client.tryAcquire(request))
-                    .isInstanceOf(LockNotAcquiredException.class)
-                    .hasMessageContaining("runs FLoM or an earlier release")
-                    .hasMessageEndingWith(option);
-            assertThat(client.acquireAsync(request))
-                    .failsWithin(LIMIT)
-                    .withThrowableThat()
-                    .withMessageContaining(option);
-        });
-        assertThat(held()).containsExactly("/prod");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void throwsDeadlockExceptionWhenReaderRequestsWriteLockFromOldServer(boolean hasLease) throws Exception {
-        FlomClient client = client(hasLease);
-        HeldLock read = client.acquire(A.withMode(LockMode.PR).ownedByThread());
-
-        assertThatThrownBy(() -> client.acquire(A.ownedByThread().beside(read))).isInstanceOf(DeadlockException.class);
-        client.acquire(B.ownedByThread().beside(read)).release();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void keepsLockExclusiveWhenServerDoesNotSupportDowngrade(boolean hasLease) throws Exception {
-        HeldLock lock = client(hasLease).acquire(A);
-
-        assertThatThrownBy(() -> lock.downgrade(LockMode.PR)).hasMessageContaining("cannot downgrade the lock");
-
-        assertThat(lock.mode()).isEqualTo(LockMode.EX);
-        assertThat(lock.isHeld()).isTrue();
-        assertThat(client(false).tryAcquire(A.withMode(LockMode.PR).notWaiting()))
-                .isEmpty();
-        lock.release();
+    void acquiresAndReleasesAllLocks() throws Exception {
+        try (HeldLock lock = client(false).acquire(B.and(A, LockRequest.of("red.green")))) {
+            assertThat(held()).containsExactlyInAnyOrder("a", "b", "red.green");
+            assertThat(lock.elements()).containsExactly("red");
+            assertThat(lock.token()).isEmpty();
+        }
         await().atMost(LIMIT).until(() -> held().isEmpty());
     }
 
     @Test
-    void refusesChildLockWhenServerDoesNotSupportChildLocks() throws Exception {
-        FlomClient owner = client(true);
-        owner.acquire(A);
-        String key = owner.key().orElseThrow();
+    void holdsNoLockIfOneIsBusy() throws Exception {
+        client(false).acquire(B);
 
-        client(false).acquire(B.underKeyIfHeld(key));
+        assertThat(client(false).tryAcquire(A.and(B).notWaiting())).isEmpty();
+        assertThat(client(false).tryAcquire(A.and(B).waitingAtMost(Duration.ofMillis(300))))
+                .isEmpty();
 
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(held()).containsExactly("b"));
+    }
+
+    @Test
+    void acquiresTheLocksInTheOrderOfTheirNames() throws Exception {
+        HeldLock busy = client(false).acquire(B);
+        CompletableFuture<HeldLock> both = client(false).acquireAsync(B.and(A));
+        await().atMost(LIMIT).until(() -> waiters() == 1);
+        assertThat(held()).containsExactlyInAnyOrder("a", "b");
+
+        busy.release();
+
+        assertThat(both.get(60, TimeUnit.SECONDS).isHeld()).isTrue();
+    }
+
+    @Test
+    void losesTheWholeRequestWithOneLock() throws Exception {
+        HeldLock both = client(false).acquire(A.and(B));
+
+        revoke(A);
+
+        await().atMost(LIMIT).until(() -> !both.isHeld());
+        assertThat(held()).containsExactly("b");
+        assertThatThrownBy(both::release).isInstanceOf(LockLostException.class);
+    }
+
+    @Test
+    void refusesSeveralLocksInAGroup() {
+        assertThatThrownBy(() -> client(false).tryAcquire(A.and(B).withGroup("main")))
+                .isInstanceOf(LockNotAcquiredException.class)
+                .hasMessageContaining("upgrade the server to flomd 1.3.0 or later")
+                .hasMessageEndingWith("in a group");
+        assertThat(held()).isEmpty();
+    }
+
+    @Test
+    void ignoresAnOptionalParentOnlyIfTheLockIsFree() throws Exception {
+        String key = UUID.randomUUID().toString();
+        client(false).acquire(A);
+
+        assertThat(client(false).acquire(B.underKeyIfHeld(key)).isHeld()).isTrue();
         assertThatThrownBy(() -> client(false).acquire(A.underKeyIfHeld(key)))
                 .hasMessageEndingWith("under another lock");
     }
 
     @Test
-    void cannotShortenLeaseOnOlderServerVersion() throws Exception {
-        FlomClient client = client(true);
-        client.acquire(A);
-        String key = client.leave(Duration.ofHours(1));
+    void keepsLockExclusiveInsteadOfDowngradingIt() throws Exception {
+        HeldLock lock = client(false).acquire(A);
 
-        assertThatThrownBy(() -> client(false).extend(key, Duration.ofMinutes(1)))
-                .hasMessageContaining("cannot shorten the time")
-                .hasMessageContaining("3600000 ms");
+        assertThatThrownBy(() -> lock.downgrade(LockMode.PR)).hasMessageContaining("cannot downgrade the lock");
+
+        assertThat(lock.mode()).isEqualTo(LockMode.EX);
+        assertThat(client(false).tryAcquire(A.withMode(LockMode.PR).notWaiting()))
+                .isEmpty();
     }
 }

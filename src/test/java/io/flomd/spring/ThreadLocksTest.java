@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
-import io.flomd.access.AccessRules;
 import io.flomd.client.DeadlockException;
 import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
@@ -15,7 +14,6 @@ import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.LockMode;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockView;
 import io.flomd.testing.MostlyWaits;
@@ -67,7 +65,6 @@ class ThreadLocksTest {
             .withUserConfiguration(Transactions.class)
             .withBean("first", PlatformTransactionManager.class, () -> manager, bean -> bean.setPrimary(true))
             .withBean(Shop.class);
-    private int tableLevel = LockTable.NEWEST_LEVEL;
     private TestServer server;
     private Instance other;
     private FlomClient client;
@@ -198,7 +195,7 @@ class ThreadLocksTest {
     }
 
     private void run(Example example) {
-        server = new TestServer(tableLevel, Instance.LEASES, AccessRules.of(List.of()), (command, effects) -> {});
+        server = new TestServer(Instance.LEASES);
         other = new Instance(server.address().getPort(), Duration.ofSeconds(30));
         database.execute("create table writes(id int)");
         runner.withPropertyValues(
@@ -353,19 +350,6 @@ class ThreadLocksTest {
                         .withMessageContaining("holds 65 locks that block it, and at most 64 are allowed");
             });
         });
-    }
-
-    @Test
-    void lockUpgradeFailsOnOldServer() {
-        tableLevel = 3;
-        run(shop -> inTransaction(manager, () -> {
-            shop.count();
-            assertThatExceptionOfType(DeadlockException.class).isThrownBy(() -> shop.take(() -> {}));
-            assertThatExceptionOfType(DeadlockException.class).isThrownBy(shop::takeOrSkip);
-            shop.transfer(1, 2);
-            shop.transfer(1, 3);
-            shop.allOrders(() -> assertThat(shop.mail()).isPresent());
-        }));
     }
 
     @Test

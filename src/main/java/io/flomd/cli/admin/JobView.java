@@ -30,7 +30,7 @@ record JobView(String json, JsonObject job) {
             new Column("CLIENT", Fit.CUT_END));
     static final int PIPE_WIDTH = 1_000;
 
-    /** Returns null if the service knows no such job, or is too old to know any. */
+    /** Returns null if the service knows no such job. */
     static @Nullable JobView find(ServiceHttp http, String name) throws CommandFailure {
         ServiceHttp.Answer answer = http.job(name);
         String json = answer.response().isOk() ? answer.text() : "";

@@ -94,7 +94,7 @@ final class TerminalViews {
     private static String client(JsonObject claim) {
         JsonObject client = claim.object("client");
         String name = client.text("process").isEmpty() ? client.text("address") : client.text("process");
-        // The name is missing if the client has already disconnected, or if the server is too old to name new holders.
+        // The name is missing if the client has already disconnected.
         return cell(name.isEmpty() ? "session " + claim.text("session") : name);
     }
 

@@ -168,7 +168,7 @@ final class ConnectionLockHandle implements LockHandle, Consumer<ConnectionEnd> 
         FlomMessage.LockAnswer answer = !limit.isZero() && asked.awaitAnswer(limit) ? asked.answer() : null;
         if (answer != null && answer.rc() != ReturnCode.OK.code()) {
             LeaseReplyAttributes why = answer.lease();
-            throw refused(why == null ? "it runs an earlier release" : EscapedText.plain(Refusals.why(why)));
+            throw refused(why == null ? Refusals.UPGRADE : EscapedText.plain(Refusals.why(why)));
         }
     }
 

@@ -319,7 +319,7 @@ final class ConnectionSession {
             // Attempts without a limit would keep that server alive, and its port taken.
             return new ConnectionEffect.NotResumed(Refusals.temporary(server));
         }
-        String why = reply == null ? "it runs an earlier release" : EscapedText.plain(Refusals.why(reply));
+        String why = reply == null ? Refusals.UPGRADE : EscapedText.plain(Refusals.why(reply));
         return onRefused("server " + server + " cannot resume the session: " + why);
     }
 

@@ -71,8 +71,8 @@ public record LeaseRpc(ClientSettings settings, Connection connection, Duration 
         if (ttlMillis > 0 && changed.leftMillis() > ttlMillis) {
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
-                    "server " + connection.server() + " cannot shorten the time, because it or another node runs an"
-                            + " earlier release; the locks expire " + changed.leftMillis() + " ms from now");
+                    "server " + connection.server() + " cannot shorten the time, so the locks expire "
+                            + changed.leftMillis() + " ms from now; " + Refusals.UPGRADE);
         }
         // The lease may have expired between the query and the change, so check both replies.
         return !present.state().equals(LeaseReplyAttributes.LOST) && (ttlMillis == 0 || !isOver(changed));
@@ -119,7 +119,7 @@ public record LeaseRpc(ClientSettings settings, Connection connection, Duration 
             throw new FlomException(
                     ReturnCode.PROTOCOL_LEVEL_MISMATCH,
                     "server " + connection.server() + " does not report the holder of resource '" + request.resource()
-                            + "': it runs an earlier release, or its access rules deny this client the lock");
+                            + "': its access rules deny this client the lock, or you must " + Refusals.UPGRADE);
         }
         return holder.isEmpty() ? Optional.empty() : Optional.of(EscapedText.plain(holder));
     }

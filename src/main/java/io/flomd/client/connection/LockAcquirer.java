@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Closing a connection withdraws its request but also releases its locks. On a shared connection, a request is
  *       therefore withdrawn with an unlock message.
  *   <li>A refusal may apply to this request, to this connection or to the whole server ({@link Refusals.Scope}). Only a
- *       refusal of the request itself is final. Old servers do not report the scope, so the client infers it.
+ *       refusal of the request itself is final. The original FLoM daemon does not report the scope, so the client
+ *       infers it.
  *   <li>A server may fail after granting a lock and before answering. The retry then finds the lock held by this very
  *       client, and must wait until the cluster has released it instead of reporting it as busy.
  * </ul>
@@ -253,7 +254,7 @@ public final class LockAcquirer {
 
     /**
      * Infers whether a refusal applies to the request, the connection or the whole server. This is needed for servers
-     * that do not report the scope, such as flomd 0.2.
+     * that do not report the scope, such as the original FLoM daemon.
      */
     private static Scope inferScope(Connection connection, boolean isShared, Patience patience) {
         if (!patience.isQueued()) {

@@ -34,9 +34,9 @@ public final class Refusals {
         CONNECTION,
         /** All requests are refused, because the server is shutting down. */
         SERVER,
-        /** The server is too old to report the scope. */
+        /** The server does not report the scope, like the original FLoM daemon. */
         UNKNOWN,
-        /** All compound requests are refused, because the server is too old or its cluster is still being upgraded. */
+        /** All compound requests are refused, as by the original FLoM daemon. */
         UNSUPPORTED,
         /** No client holds the lock, but it is set aside for an earlier request. */
         SET_ASIDE,
@@ -44,11 +44,8 @@ public final class Refusals {
         UNANSWERED
     }
 
-    /**
-     * The reason that a server gives when it rejects a request with options, if that server supports leases but is too
-     * old to support options.
-     */
-    private static final String EARLIER_REFUSAL = "no resource can have this name";
+    /** The remedy for a server that lacks a feature of flomd 1.3.0. */
+    public static final String UPGRADE = "upgrade the server to flomd 1.3.0 or later";
 
     /** The prefix of the reason that a server gives if a lock has too many children or upgrades. */
     private static final String AT_LIMIT = "at most ";
@@ -75,9 +72,7 @@ public final class Refusals {
 
     public static FlomException noLeases(String server) {
         return new FlomException(
-                ReturnCode.PROTOCOL_LEVEL_MISMATCH,
-                "server " + server
-                        + " does not support leases: it is an earlier release of flomd, or the original FLoM");
+                ReturnCode.PROTOCOL_LEVEL_MISMATCH, "server " + server + " does not support leases; " + UPGRADE);
     }
 
     /** Creates the exception for a server that has refused to open a lease. */
@@ -138,22 +133,17 @@ public final class Refusals {
                 Reason.INVALID_NAME,
                 ReturnCode.INVALID_RESOURCE_NAME,
                 request.resource(),
-                "server " + server + " does not support multi-lock or nested requests, because it or another"
-                        + " node runs FLoM or an earlier release",
+                "server " + server + " does not support multi-lock or nested requests",
                 null,
                 Scope.UNSUPPORTED);
     }
 
     /**
-     * Whether the answer shows that the server does not support compound requests. Old servers reject them as invalid
-     * names.
+     * Whether the answer to a compound request shows that the server has no such requests. The original FLoM daemon
+     * rejects them as invalid names, and flomd always adds a reason.
      */
-    static boolean isUnsupported(LockAnswer answer) {
-        LeaseReplyAttributes attributes = answer.lease();
-        return answer.rc() == ReturnCode.INVALID_RESOURCE_NAME.code()
-                && (attributes == null
-                        || attributes.state().equals(LeaseReplyAttributes.UNSUPPORTED)
-                        || EARLIER_REFUSAL.equals(attributes.reason()));
+    private static boolean isUnsupported(LockAnswer answer) {
+        return answer.rc() == ReturnCode.INVALID_RESOURCE_NAME.code() && answer.lease() == null;
     }
 
     /**
@@ -195,7 +185,7 @@ public final class Refusals {
                     request.resource(),
                     "refused by server " + server + ": " + why,
                     holder(answer),
-                    scope(request, waited, answer));
+                    scope(answer));
         }
         String state = attributes == null ? "" : attributes.state();
         return switch (state) {
@@ -216,7 +206,7 @@ public final class Refusals {
                         request.resource(),
                         describe(reason, request, server, answer, why),
                         holder(answer),
-                        reason == Reason.BUSY ? scope(request, waited, answer) : Scope.REQUEST);
+                        reason == Reason.BUSY ? scope(answer) : Scope.REQUEST);
         };
     }
 
@@ -239,21 +229,16 @@ public final class Refusals {
         };
     }
 
-    private static Scope scope(LockRequest request, boolean waited, LockAnswer answer) {
+    private static Scope scope(LockAnswer answer) {
         LeaseReplyAttributes attributes = answer.lease();
-        if (attributes != null) {
-            return switch (attributes.state()) {
-                case LeaseReplyAttributes.RETIRED -> Scope.SERVER;
-                case LeaseReplyAttributes.OTHER_CONNECTION -> Scope.CONNECTION;
-                default -> LeaseReplyAttributes.SET_ASIDE.equals(attributes.reason()) ? Scope.SET_ASIDE : Scope.REQUEST;
-            };
-        } else if (answer.holder() == null) {
+        if (attributes == null) {
             return Scope.UNKNOWN;
         }
-        // flomd 0.3 names the holder and reports a shutdown, but does not report the other scopes, so infer them. The
-        // refusal applies to the request if the request was queued first, or if it does not wait and the lock has a
-        // holder. In any other case a busy lock cannot explain the refusal, so the connection must be the cause.
-        return waited || (!request.mayWait() && holder(answer) != null) ? Scope.REQUEST : Scope.CONNECTION;
+        return switch (attributes.state()) {
+            case LeaseReplyAttributes.RETIRED -> Scope.SERVER;
+            case LeaseReplyAttributes.OTHER_CONNECTION -> Scope.CONNECTION;
+            default -> LeaseReplyAttributes.SET_ASIDE.equals(attributes.reason()) ? Scope.SET_ASIDE : Scope.REQUEST;
+        };
     }
 
     /** Creates the exception for an answer that violates the protocol. */
@@ -308,17 +293,14 @@ public final class Refusals {
     }
 
     /**
-     * Explains a rejected name. If a request has options that an old server does not know, that server also reports an
-     * invalid name.
+     * Explains a rejected name. A server also reports an invalid name if it does not know the options of the request.
      */
     private static String refusedName(LockRequest request, @Nullable String why) {
         if (!Internals.hasOptions(request)) {
             return refusedName(request.resource());
         }
-        return why == null || why.equals(EARLIER_REFUSAL)
-                ? "it runs an earlier release that does not support the options of this request, or "
-                        + refusedName(request.resource())
-                : why;
+        return (why == null ? refusedName(request.resource()) : why)
+                + "; if the server is too old for the options of this request, " + UPGRADE;
     }
 
     /** Explains why a server may reject a well-formed name: its access rules or one of its limits. */

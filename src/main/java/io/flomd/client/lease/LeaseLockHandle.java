@@ -13,6 +13,7 @@ import io.flomd.client.connection.QueuePoller;
 import io.flomd.client.failover.Call;
 import io.flomd.client.failover.OutageReports;
 import io.flomd.client.failover.Patience;
+import io.flomd.client.failover.Refusals;
 import io.flomd.client.lease.LeaseLockMachine.State;
 import io.flomd.client.transport.ChangeSignal;
 import io.flomd.client.transport.SleepDetector;
@@ -251,7 +252,7 @@ public final class LeaseLockHandle implements LockHandle {
             throw new FlomException(
                     ReturnCode.INVALID_OPTION,
                     "resource '" + request.resource() + "': server " + server() + " cannot downgrade the lock: mode "
-                            + mode + " does not cover the requests under it, or the server runs an earlier release");
+                            + mode + " does not cover the requests under it, or you must " + Refusals.UPGRADE);
         }
     }
 

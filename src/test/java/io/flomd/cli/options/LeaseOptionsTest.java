@@ -153,7 +153,7 @@ class LeaseOptionsTest {
             assertThat(run.out()).isEmpty();
             assertThat(run.err())
                     .contains("server 127.0.0.1:" + original.port()
-                            + " does not support leases: it is an earlier release of flomd, or the original FLoM\n");
+                            + " does not support leases; upgrade the server to flomd 1.3.0 or later\n");
         }
         assertThat(ran).doesNotExist();
     }
