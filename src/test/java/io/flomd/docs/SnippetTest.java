@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.docs.DocPage.Block;
 import io.flomd.docs.Marker.Kind;
+import io.flomd.network.OtherBuilds;
+import io.flomd.testing.Releases;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +58,17 @@ class SnippetTest {
 
     @TestFactory
     Stream<DynamicTest> everyJavaSnippetCompiles() {
-        Path project = Path.of("").toAbsolutePath();
+        return snippetsOf(Path.of("").toAbsolutePath());
+    }
+
+    /** The manual of the latest release must compile unchanged with today's libraries. */
+    @TestFactory
+    @Tag("release")
+    Stream<DynamicTest> everyJavaSnippetOfTheLatestReleaseCompiles() {
+        return snippetsOf(OtherBuilds.earlierCheckout(Releases.LATEST));
+    }
+
+    private Stream<DynamicTest> snippetsOf(Path project) {
         List<DynamicTest> tests = new ArrayList<>();
         for (DocPage page : DocPage.all(project)) {
             for (Block block : page.blocks()) {
