@@ -3,10 +3,9 @@
 #
 #   check.sh               lint, then test
 #   check.sh lint          installs the tools in target/clients, and runs ruff, mypy, Prettier, ESLint, tsc and api
-#   check.sh api [ARGS]    compares the public interfaces with those of the releases; --record COMMIT adds a release
+#   check.sh api [ARGS]    compares the public interfaces with those of the last release; --record COMMIT records a release
 #   check.sh format        formats the sources
 #   check.sh test [ARGS]   runs the scenarios with the jars in target; --help lists the arguments
-#   check.sh released [ARGS]  runs the tests of earlier releases against all libraries, also those for Java
 #   check.sh schedulers    lets real schedulers share a job through faults, which takes eight minutes
 #
 # The scenarios use the interpreter in $PYTHON, by default python3.
@@ -72,7 +71,6 @@ case ${1-all} in
   api) install; api "${@:2}" ;;
   format) install; format ;;
   test) install; scenarios "${@:2}" ;;
-  released) install; "${PYTHON:-python3}" "$clients/tests/released_tests.py" "${@:2}" ;;
   schedulers) install; "${PYTHON:-python3}" "$clients/tests/schedulers.py" ;;
-  *) echo "usage: $0 [lint | api [ARGS] | format | test [ARGS] | released [ARGS] | schedulers]" >&2; exit 2 ;;
+  *) echo "usage: $0 [lint | api [ARGS] | format | test [ARGS] | schedulers]" >&2; exit 2 ;;
 esac

@@ -43,26 +43,17 @@ def main() -> int:
         "pattern", nargs="?", default="", help="run only those of this module, or whose CLIENT:NAME contains this text"
     )
     parser.add_argument("--jar", type=Path, default=PROJECT / "target/flomd.jar")
-    parser.add_argument(
-        "--old-jar", type=Path, help="a release without the parameter 'kind'; by default it is imitated"
-    )
     arguments = parser.parse_args()
 
     with contextlib.ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-
-        def start(jar: Path) -> Service:
-            started = Service(jar, folder)
-            stack.callback(started.kill)
-            started.await_ready()
-            return started
-
-        service = start(arguments.jar)
-        old_service = start(arguments.old_jar) if arguments.old_jar else None
+        service = Service(arguments.jar, folder)
+        stack.callback(service.kill)
+        service.await_ready()
 
         def passes(title: str, scenario: Scenario, client: str) -> bool:
             own_folder = Path(tempfile.mkdtemp(dir=folder))
-            with Stage(service, old_service, client, f"/{title}", own_folder) as stage:
+            with Stage(service, client, f"/{title}", own_folder) as stage:
                 try:
                     scenario.run(stage)
                     stage.verify()

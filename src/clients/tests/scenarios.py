@@ -10,6 +10,7 @@ from proxy import Delay, drop_request, drop_response, repeat_request, respond
 from service import CLIENT_TOKEN, TIMEOUT, Rival, eventually
 from stage import DRIVERS, SHORT_TTL_MS, Stage, scenario
 
+UPGRADE = "upgrade the server to flomd 1.3.0 or later"
 NOT_CONFIRMED = respond(504, json.dumps({"type": "urn:flomd:problem:not-confirmed", "detail": "try another node"}))
 
 
@@ -347,17 +348,25 @@ def a_held_lock_does_not_keep_the_program_alive(stage: Stage) -> None:
 @scenario()
 def an_old_server_is_skipped_or_refused_and_grants_nothing(stage: Stage) -> None:
     old = stage.new_proxy()
-    if stage.old_service:
-        old.target_port = stage.old_service.port
-    else:
-        problem = {"type": "urn:flomd:problem:bad-parameter", "parameter": "kind", "detail": "kind is not possible"}
-        old.once("acquire", respond(400, json.dumps(problem)), respond(400, json.dumps(problem)))
     driver = stage.driver(url=old.url)
-    driver.request(stage.name)
-    assert "too old" in driver.expect("error", type="RefusedError")["message"]
-    assert not (stage.old_service or stage.service).holders(stage.name)
+    lacks = [("open", {"type": "urn:flomd:problem:no-such-route"})]
+    lacks += [("acquire", {"type": "urn:flomd:problem:bad-parameter", "parameter": name}) for name in ("kind", "owner")]
+    for operation, problem in lacks:
+        old.once(operation, respond(400, json.dumps(problem)))
+        driver.request(stage.name)
+        assert UPGRADE in driver.expect("error", type="RefusedError")["message"]
+        assert not stage.service.holders(stage.name)
+    old.always = respond(400, json.dumps(problem))
     stage.driver(url=[old.url, stage.proxy.url]).enter(stage.name)
     assert stage.service.holders(stage.name)
+
+
+@scenario()
+def a_renewal_by_an_old_server_does_not_count(stage: Stage) -> None:
+    driver = stage.driver(ttlMs=SHORT_TTL_MS)
+    driver.enter(stage.name)
+    stage.proxy.always = respond(200, '{"session": "1", "lost": []}')
+    assert UPGRADE in driver.expect_loss("not-renewed")["message"]
 
 
 # Names and options
@@ -403,12 +412,6 @@ def a_busy_lock_names_its_holder(stage: Stage) -> None:
         assert "the rival" in error["message"]
         assert "the rival" in error["detail"]
     assert not stage.service.waiters(stage.name)
-
-
-@scenario()
-def an_unlimited_wait_outlasts_the_limit_of_the_server(stage: Stage) -> None:
-    stage.proxy.once("acquire", respond(409, json.dumps({"type": "urn:flomd:problem:busy", "reason": "timed-out"})))
-    stage.driver().enter(stage.name)
 
 
 @scenario()

@@ -148,7 +148,7 @@ def an_early_tick_has_the_offset_of_the_time_that_it_means(stage: Stage) -> None
 def a_job_runs_once_although_messages_are_lost_or_repeated(stage: Stage) -> None:
     stage.proxy.once("job/check", drop_request, drop_response)
     for step in ("job/begin", "job/end"):
-        stage.proxy.once(step, drop_request, drop_response, NO_ROUTE, repeat_request)
+        stage.proxy.once(step, drop_request, drop_response, repeat_request)
     caller = Caller(stage)
     caller.start()
     caller.finish()
@@ -229,7 +229,7 @@ def the_release_of_a_job_waits_for_the_report_that_its_call_has_left_behind(stag
     caller = Caller(stage, ttl=120)
     caller.start()
     stop_waiting_for_report(stage, caller)
-    stage.proxy.once("job/end", DRAINING, NO_ROUTE, drop_request)
+    stage.proxy.once("job/end", DRAINING, drop_request)
     stage.proxy.always = None
     eventually("the release", stage.is_free)
     assert outcomes(stage) == ["succeeded"]
@@ -392,7 +392,7 @@ def a_job_says_why_it_cannot_run(stage: Stage) -> None:
         assert str(*options.values()) in caller.expect("error")["message"]
     stage.proxy.once("job/check", respond(200, '{"state": "late", "detail": "the period ended"}'), NO_ROUTE)
     caller.fail("UnavailableError", "the period ended")
-    caller.fail("RefusedError", "requires flomd 1.3.0")
+    caller.fail("RefusedError", "upgrade the server to flomd 1.3.0 or later")
     assert outcomes(stage) == []
 
 

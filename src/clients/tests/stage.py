@@ -128,10 +128,9 @@ class Program:
 class Stage(contextlib.ExitStack):
     """One run of a scenario with one client. ``name`` is a lock that no other run uses."""
 
-    def __init__(self, service: Service, old_service: Service | None, client: str, name: str, folder: Path) -> None:
+    def __init__(self, service: Service, client: str, name: str, folder: Path) -> None:
         super().__init__()
         self.service = service
-        self.old_service = old_service
         self.client = client
         self.name = name
         self.folder = folder

@@ -146,7 +146,7 @@ export class Client {
    */
   acquire(resource: Resource, options?: LockOptions): Promise<HeldLock>;
 
-  /** Returns a client whose lock would block this one now, if there is one. Needs flomd 1.1.0. */
+  /** Returns a client whose lock would block this one now, if there is one. */
   holder(resource: Resource, options?: { shared?: boolean }): Promise<Holder | undefined>;
 }
 

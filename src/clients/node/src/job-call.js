@@ -156,11 +156,9 @@ class JobCall {
    * @param {number} [status]
    */
   async #report(step, status) {
-    const end = this.#retryEnd();
     const outcome = `${this.#subject}: the outcome of the run for ${this.#answer.run}`;
     const dropIfFinal = (/** @type {Error} */ error) => {
       if (error instanceof UnavailableError || !(error instanceof FlomdError)) throw error;
-      if (this.#isFromOldNode(error) && !end.passed) throw new UnavailableError(error.message);
       if (step === 'end') warn(`${outcome} was not stored, so it may count as lost: ${error}`);
     };
     try {
@@ -179,15 +177,6 @@ class JobCall {
     return this.#lease
       ? new Deadline(Math.max(timeoutMs, searchMs)).orLater(this.#lease.validity.end)
       : this.#searchEnd;
-  }
-
-  /**
-   * During an upgrade, a load balancer may pass a later message to a node of an earlier release.
-   *
-   * @param {FlomdError} error
-   */
-  #isFromOldNode(error) {
-    return error.type === 'no-such-route' && 'run' in this.#answer;
   }
 
   /**
@@ -225,8 +214,7 @@ class JobCall {
       try {
         return await this.#sendOnce(step, status);
       } catch (error) {
-        const isOldNode = error instanceof FlomdError && this.#isFromOldNode(error);
-        if (!(error instanceof UnavailableError || isOldNode) || end.passed || this.#signal?.aborted) throw error;
+        if (!(error instanceof UnavailableError) || end.passed || this.#signal?.aborted) throw error;
         if (quietEnd.passed && !this.#service.lease?.validity.excusesOutage && transport.outage.claimWarning())
           warn(
             `${this.#subject} is waiting: ${error.message}; retrying for up to ${Math.ceil(end.remainingMs / 1000)} s more`,

@@ -156,12 +156,8 @@ class Keeper {
     if (validity.givenUp !== promise) this.#renewNow();
     for (const { number, reason, detail } of Array.isArray(answer.lost) ? answer.lost : [])
       lease.lose(number, reason, detail ?? reason, detail);
-    // flomd 1.0.0 lists the requests only on demand.
-    const { locks = [] } = answer.held ? answer : await lease.send('GET', '', undefined, BACKGROUND);
-    /** @param {'held' | 'waiting'} state */
-    const numbers = (state) => answer[state] ?? locks.filter((lock) => lock.state === state).map((lock) => lock.number);
-    for (const number of numbers('held')) held.delete(number);
-    for (const number of numbers('waiting')) waiting.delete(number);
+    for (const number of answer.held ?? []) held.delete(number);
+    for (const number of answer.waiting ?? []) waiting.delete(number);
     for (const number of held) lease.lose(number, 'revoked', 'the server no longer has it');
     waiting.forEach((claim) => claim.wake());
   }

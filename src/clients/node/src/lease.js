@@ -71,8 +71,6 @@ class Lease {
   courier;
   /** @type {string | undefined} */
   lastFailure;
-  /** @type {number | undefined} absent if the server supports unlimited waits and owners, which 1.0.0 does not */
-  maxWaitMs;
   /** The number of releases that are under way. */
   releasing = 0;
   lastNumber = 0;

@@ -21,9 +21,8 @@ const { Deadline, SAFETY_MARGIN, backoffMs, clocks, duration } = require('./time
 
 /** @typedef {{ lease: Lease, answer: Answer }} Grant */
 
-// flomd 1.0.0 has no unlimited wait, so there a new request is made after this time. If the server's limit is lower,
-// the time is halved until the server accepts it.
-const MAX_WAIT_MS = 24 * 3_600_000;
+// A waiter repeats its request after this time at the latest, because timers cannot be infinite.
+const MAX_PAUSE_MS = 24 * 3_600_000;
 const MIN_PAUSE_MS = 20;
 // How long a request fails before that is worth a warning.
 const QUIET_MS = 2000;
@@ -136,11 +135,11 @@ class Request extends Claim {
     // Each repetition restarts the hold time, so it counts from this moment.
     this.hold = this.holdDeadline(this.terms.holdMs);
     this.isOvertaken = false;
-    const answer = await lease.send('PUT', `/locks/${this.number}`, this.#parameters(lease), { signal, since });
+    const answer = await lease.send('PUT', `/locks/${this.number}`, this.#parameters(), { signal, since });
     this.#noteAnswer();
     this.#retryEnd = undefined;
     this.#hasWarned = false;
-    if (answer.state === 'waiting') return Math.max(Math.min(this.#leftMs(), MAX_WAIT_MS), MIN_PAUSE_MS);
+    if (answer.state === 'waiting') return Math.max(Math.min(this.#leftMs(), MAX_PAUSE_MS), MIN_PAUSE_MS);
     if (answer.state !== 'held') throw new RefusedError(`unexpected response: ${quote(answer)}`);
     // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
     if (this.isOvertaken || lease.validity.end.remainingMs <= lease.ttlMs / 3) return 0;
@@ -160,15 +159,14 @@ class Request extends Claim {
     return Math.min(this.#waitEnd.remainingMs, this.#suspicion?.end.remainingMs ?? Infinity);
   }
 
-  /** @param {Lease} lease */
-  #parameters({ maxWaitMs }) {
+  #parameters() {
     const { resource, options, waitMs } = this.terms;
     const leftMs = Math.min(waitMs, Math.max(this.#leftMs(), 1));
     return {
       ...resource,
       ...options,
-      wait: duration(leftMs === Infinity ? maxWaitMs : leftMs) ?? 'forever',
-      owner: maxWaitMs ? undefined : this.owner,
+      wait: leftMs === Infinity ? 'forever' : duration(leftMs),
+      owner: this.owner,
       poll: '0ms',
     };
   }
@@ -181,7 +179,6 @@ class Request extends Claim {
    */
   #recover(error, since) {
     if (error instanceof UnavailableError) return this.#endure(error, since);
-    if (error instanceof RefusedError && this.#adapt(error.parameter)) return 0;
     const isGone =
       error instanceof LockLostError && ['lease-over', 'released', 'forgotten', 'retired'].includes(error.reason ?? '');
     if (isGone || error instanceof LockBusyError) {
@@ -194,7 +191,6 @@ class Request extends Claim {
         this.#suspicion = undefined;
         return 0;
       }
-      if (error.reason === 'timed-out' && this.terms.waitMs === Infinity) return 0;
       if (error.reason === 'busy' && this.#followsOrphans && !this.#releasesOrphans) {
         // The holder may be a lock that this process has already released.
         this.#releasesOrphans = true;
@@ -217,20 +213,6 @@ class Request extends Claim {
     this.#hasEnduredDeadlock = true;
     this.#suspicion = { error, end: new Deadline(deadlockAfterMs) };
     return 0;
-  }
-
-  /**
-   * Adapts the next attempt to flomd 1.0.0. Returns false if the refusal has another cause.
-   *
-   * @param {string | undefined} rejected
-   */
-  #adapt(rejected) {
-    const lease = this.#lease;
-    if (lease && rejected === 'owner') lease.maxWaitMs ??= MAX_WAIT_MS;
-    else if (lease?.maxWaitMs && lease.maxWaitMs >= 1000 && rejected === 'wait' && this.terms.waitMs === Infinity)
-      lease.maxWaitMs /= 2;
-    else return false;
-    return true;
   }
 
   /**

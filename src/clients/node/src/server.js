@@ -20,7 +20,6 @@ const { startTimeout } = require('./time.js');
  * @property {boolean} [forgotten]
  * @property {number[]} [held]
  * @property {number[]} [waiting]
- * @property {{ number: number, state: string }[]} [locks]
  */
 
 // Enough for the list of a lease with the greatest number of requests.

@@ -29,8 +29,7 @@ const MAX_CONNECTIONS = 8;
 // The share of the timeout that a server has for its answer, however close the deadline is.
 const MIN_TIMEOUT_SHARE = 0.2;
 const SERVICE_UNAVAILABLE = 503;
-const NO_JOBS = 'the server cannot run a job once per period or run ID over HTTP; that requires flomd 1.3.0 or later';
-const TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'";
+const UPGRADE = 'upgrade the server to flomd 1.3.0 or later';
 
 /** Sends each request to the first server that can answer it. */
 class Transport {
@@ -115,13 +114,13 @@ class Transport {
       const exchange = { method, path, headers, body, timeoutMs: this.#timeoutBefore(deadline), signal, background };
       const { status, answer, failure, untrusted } = await server.exchange(exchange);
       signal?.throwIfAborted();
-      if (answer && status < 300) {
+      const tooOld = answer && lackOf(method, path, status, answer);
+      if (answer && status < 300 && !tooOld) {
         if (failures.length > 0) this.failovers++;
         this.recovered = this.failovers;
         this.outage.end();
         return answer;
       }
-      const tooOld = answer && lackOf(path, answer);
       if (answer && (status < 500 || answer.reason === 'retired') && !tooOld) {
         this.outage.end();
         throw errorOf(answer);
@@ -179,14 +178,23 @@ class Transport {
 }
 
 /**
- * Explains a problem that shows that the server is too old for the request.
+ * Explains an answer that shows that the server is too old for the request.
  *
+ * @param {string} method
  * @param {string} path
- * @param {Problem} problem
+ * @param {number} status
+ * @param {Answer & Problem} answer
  */
-function lackOf(path, { type, parameter }) {
-  if (path.startsWith('/job/') && String(type).endsWith(':no-such-route')) return NO_JOBS;
-  return parameter === 'kind' ? TOO_OLD : undefined;
+function lackOf(method, path, status, { held, type, parameter }) {
+  if (status < 300) {
+    const isIncomplete = method === 'PUT' && !path && !held;
+    return isIncomplete ? `the server does not list the locks of a renewed lease; ${UPGRADE}` : undefined;
+  }
+  if (String(type).endsWith(':no-such-route'))
+    return `the server has no route /api/v1/lease${path}; check the URL, or ${UPGRADE}`;
+  // The library sets these parameters itself, so their values are valid.
+  if (parameter === 'kind' || parameter === 'owner') return `the server lacks the parameter '${parameter}'; ${UPGRADE}`;
+  return undefined;
 }
 
 exports.Transport = Transport;

@@ -35,8 +35,7 @@ RECENT_TIME = 5.0
 MIN_TIMEOUT_SHARE = 0.2
 MISDIRECTED_REQUEST = 421
 SERVICE_UNAVAILABLE = 503
-TOO_OLD = "this release of flomd is too old for the library, because it lacks the parameter 'kind'"
-NO_JOBS = "the server cannot run a job once per period or run ID over HTTP; that requires flomd 1.3.0 or later"
+UPGRADE = "upgrade the server to flomd 1.3.0 or later"
 UNKNOWN_HOST = "the server does not accept this host name (status 421); add it to flom.http.allowed-hosts"
 NOT_TLS = "the answer is not TLS; check the port, or use http:// if the server has no certificate"
 # How the releases of OpenSSL report a handshake that is answered in another protocol.
@@ -204,14 +203,14 @@ class Transport:
                     permanent += 1
                 elif not answer:
                     failure = f"status {status}, which is not a flomd response"
+                elif lack := _lack(method, path, status, answer):
+                    failure, problem = lack, answer
+                    permanent += 1
                 elif status < 300:
                     self.failovers += bool(failures)
                     self.recovered = self.failovers
                     self.outage.end()
                     return answer
-                elif lack := _lack(path, answer):
-                    failure, problem = lack, answer
-                    permanent += 1
                 elif status < 500 or answer.get("reason") == "retired":
                     self.outage.end()
                     raise error_of(answer)
@@ -268,11 +267,17 @@ class Transport:
         _close_all(self._idle[server])
 
 
-def _lack(path: str, problem: Json) -> str | None:
-    """Explain a problem that shows that the server is too old for the request."""
-    if path.startswith("/job/") and str(problem.get("type")).endswith(":no-such-route"):
-        return NO_JOBS
-    return TOO_OLD if problem.get("parameter") == "kind" else None
+def _lack(method: str, path: str, status: int, answer: Json) -> str | None:
+    """Explain an answer that shows that the server is too old for the request."""
+    if status < 300:
+        is_incomplete = method == "PUT" and not path and "held" not in answer
+        return f"the server does not list the locks of a renewed lease; {UPGRADE}" if is_incomplete else None
+    if str(answer.get("type")).endswith(":no-such-route"):
+        return f"the server has no route /api/v1/lease{path}; check the URL, or {UPGRADE}"
+    # The library sets these parameters itself, so their values are valid.
+    if (parameter := answer.get("parameter")) in ("kind", "owner"):
+        return f"the server lacks the parameter '{parameter}'; {UPGRADE}"
+    return None
 
 
 def _is_time_limit(error: OSError) -> bool:

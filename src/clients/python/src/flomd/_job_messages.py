@@ -62,12 +62,10 @@ class JobMessages:
         A failure is only logged, because it would hide the work's result, and could cause a retry of finished work.
         """
         assert self.lease
-        reports, end = self.lease.reports, self._retry_end(self.lease)
+        reports = self.lease.reports
 
         def is_final(error: Exception) -> bool:
             if isinstance(error, UnavailableError) or not isinstance(error, FlomdError):
-                return False
-            if self._is_from_old_node(error) and not end.passed():
                 return False
             if step == "end":
                 log.error("%s was not stored, so it may count as lost: %s", self._describe_outcome(), error)
@@ -98,10 +96,6 @@ class JobMessages:
     def _retry_end(self, lease: Lease) -> Deadline:
         return Deadline(max(self.service.timeout, self.service.search_time, lease.validity.end.remaining()))
 
-    def _is_from_old_node(self, error: FlomdError) -> bool:
-        """During an upgrade, a load balancer may pass a later message to a node of an earlier release."""
-        return bool(self.answer) and error.type == "no-such-route"
-
     def _send_once(self, step: str, status: int | None, since: float | None) -> None:
         secret = self.lease.secret if self.lease else secrets.token_urlsafe(24)
         parameters = {**self._parameters, "elapsed": duration(monotonic() - self._began), "status": status}
@@ -118,10 +112,9 @@ class JobMessages:
             try:
                 self._send_once(step, status, since)
                 return True
-            except FlomdError as error:
-                may_pass = isinstance(error, UnavailableError) or self._is_from_old_node(error)
+            except UnavailableError as error:
                 left = end.remaining() if end and not _is_exiting() else self.search_left()
-                if not (is_patient and may_pass and left > 0):
+                if not (is_patient and left > 0):
                     raise
                 is_excused = service.lease and service.lease.validity.excuses_outage()
                 if quiet_end.passed() and not is_excused and service.transport.outage.claim_warning():

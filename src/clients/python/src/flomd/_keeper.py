@@ -168,12 +168,6 @@ class Keeper:
             self._renew_now.set()
         for lost in answer.get("lost", ()):
             lease.lose(lost["number"], lost["reason"], lost.get("detail", lost["reason"]), lost.get("detail"))
-        if "held" not in answer:
-            # flomd 1.0.0 lists the requests only on demand.
-            locks = lease.send("GET", "")["locks"]
-            answer = {
-                state: [lock["number"] for lock in locks if lock["state"] == state] for state in ("held", "waiting")
-            }
         for number in held.difference(answer["held"]):
             lease.lose(number, "revoked", "the server no longer has it")
         for number in sorted(waiting.difference(answer["waiting"])):

@@ -12,7 +12,7 @@ from typing import NamedTuple, Protocol
 from ._errors import LockLostError
 from ._http import Json, Transport
 from ._statements import Statement, unknown_statement
-from ._support import Deadline, Signal, duration
+from ._support import Deadline, Signal
 from ._validity import Validity
 
 NEVER = Deadline(math.inf)
@@ -84,7 +84,6 @@ class Lease:
         unreported: Lost locks whose callbacks have not been called yet.
         keeper: The object that renews the lease; None while the lease is idle.
         changed: Wakes the thread that watches the clocks.
-        max_wait: None if the server supports unlimited waits and owners, which flomd 1.0.0 does not.
     """
 
     def __init__(self, transport: Transport, ttl: float, to_releaser: Callable[[Lease], None]) -> None:
@@ -104,7 +103,6 @@ class Lease:
         self.changed = Signal()
         self.last_number = self.attachments = self.notices = self.abandoned = 0
         self.last_failure: BaseException | None = None
-        self.max_wait: float | None = None
         self.is_over = self.is_given_up = self._has_forgotten_holders = False
         # Reentrant, because a signal handler or a finalizer may release a lock.
         self.mutex = threading.RLock()
@@ -170,11 +168,6 @@ class Lease:
     def awaits_restart(self) -> bool:
         """Return whether the server has announced its stop, and no other one answers."""
         return self.last_failure is not None and self.validity.is_promised() and not self.is_given_up
-
-    def wait_parameters(self, wait: float, owner: str) -> Json:
-        if self.max_wait is None:
-            return {"wait": "forever" if wait == math.inf else duration(wait), "owner": owner}
-        return {"wait": duration(self.max_wait if wait == math.inf else wait)}
 
     def is_usable(self) -> bool:
         """A lease with orphans is tried again, because a server that was paused may still hold their locks."""

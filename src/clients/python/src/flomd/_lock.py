@@ -96,7 +96,7 @@ class Lock:
             raise
 
     def holder(self) -> Holder | None:
-        """Return a client whose lock would block this one now, or None. Needs flomd 1.1.0."""
+        """Return a client whose lock would block this one now, or None."""
         return holder_in(self._service().transport.send("POST", "/holder", "", self._terms.resource, monotonic()))
 
     def __enter__(self) -> HeldLock:

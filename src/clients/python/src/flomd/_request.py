@@ -12,11 +12,10 @@ from ._http import Json
 from ._lease import NEVER, Claim, Lease
 from ._outage import MAX_SHORT_WAIT
 from ._service import Service
-from ._support import SAFETY_MARGIN, Deadline, Signal, log, monotonic, pauses
+from ._support import SAFETY_MARGIN, Deadline, Signal, duration, log, monotonic, pauses
 
-# flomd 1.0.0 has no unlimited wait, so there a new request is made after this time. If the server's limit is lower,
-# the time is halved until the server accepts it.
-MAX_WAIT = 24 * 3600.0
+# A waiter repeats its request after this time at the latest, because timers cannot be infinite.
+MAX_PAUSE = 24 * 3600.0
 MIN_PAUSE = 0.02
 # How long a request fails before that is worth a warning.
 QUIET_TIME = 2.0
@@ -170,10 +169,7 @@ class Request(Claim):
             if error.reason == "busy" and lease and self._has_met_orphans(lease) and not self._releases_orphans:
                 # The holder may be a lock that this process has already released.
                 self._releases_orphans = True
-            elif error.reason != "timed-out" or self.terms.wait != math.inf:
-                raise
-        except RefusedError as error:
-            if not lease or not self._adapt(lease, error.parameter):
+            else:
                 raise
         except LockLostError as error:
             if error.reason not in ("lease-over", "released", "forgotten", "retired"):
@@ -194,7 +190,8 @@ class Request(Claim):
         wait = min(terms.wait, max(self._wait_end.remaining(), 0.001))
         # Each repetition restarts the hold time, so it counts from this moment.
         self.hold = self.hold_deadline(terms.hold)
-        parameters = {**terms.resource, **terms.options, **lease.wait_parameters(wait, self._owner), "poll": "0ms"}
+        limit = "forever" if wait == math.inf else duration(wait)
+        parameters = {**terms.resource, **terms.options, "wait": limit, "owner": self._owner, "poll": "0ms"}
         answer = lease.send("PUT", f"/locks/{self.number}", parameters, since)
         self._note_answer()
         self._retry_end, self._has_warned = None, False
@@ -203,22 +200,12 @@ class Request(Claim):
             return None if lease.grant(self, notices) else 0
         if answer.get("state") != "waiting":
             raise RefusedError(f"unexpected response: {answer!r}")
-        return max(min(self._wait_end.remaining(), MAX_WAIT), MIN_PAUSE)
+        return max(min(self._wait_end.remaining(), MAX_PAUSE), MIN_PAUSE)
 
     def _has_met_orphans(self, lease: Lease) -> bool:
         """Return whether a release was outstanding at any time during the last attempt."""
         lease.abandon_interrupted()
         return self._abandoned_before != lease.abandoned
-
-    def _adapt(self, lease: Lease, rejected: str | None) -> bool:
-        """Adapt the next attempt to flomd 1.0.0. Return false if the refusal has another cause."""
-        if rejected == "owner":
-            lease.max_wait = lease.max_wait or MAX_WAIT
-        elif rejected == "wait" and self.terms.wait == math.inf and lease.max_wait and lease.max_wait >= 1:
-            lease.max_wait /= 2
-        else:
-            return False
-        return True
 
     def _endure(self, failure: FlomdError, since: float) -> float:
         """Give up after failures for the whole timeout, unless the request may still wait."""

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from ._http import Server, Transport, servers_of
-from ._outage import DEFAULT_MAX_WAITERS, Outage
+from ._outage import Outage
 from ._service import Service
 
 # The longest time that one server may take to answer, before the next one is tried.
@@ -25,8 +25,7 @@ class Settings(NamedTuple):
     search_time: float
     name: str | None
     crash_detection: bool
-    # A client that an earlier release has pickled lacks this field.
-    max_outage_waiters: int = DEFAULT_MAX_WAITERS
+    max_outage_waiters: int
 
 
 class Services:
