@@ -48,6 +48,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <helm-java.version>0.0.21</helm-java.version>
     <jacoco.version>0.8.14</jacoco.version>
+    <jarjar.version>1.18.1</jarjar.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jdeb.version>1.15</jdeb.version>
     <jmh.version>1.37</jmh.version>
@@ -162,6 +163,23 @@
       <artifactId>netty-transport-native-io_uring</artifactId>
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <!-- The client parses JSON with Gson, which loads only a few classes. build.xml copies those of this and the next library into the client jar. -->
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <exclusions>
+        <!-- The service does not ship these annotations, so the bill of materials must not list them. -->
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Named directly because TextFileDecoder uses it. -->
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -571,6 +589,14 @@
         <!-- This plugin must come after those that build flomd.jar, because the target "packages" reads that jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <!-- Shades the libraries of the client jar. maven-shade-plugin can only process the main artifact. -->
+            <groupId>com.eed3si9n.jarjar</groupId>
+            <artifactId>jarjar</artifactId>
+            <version>${jarjar.version}</version>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>commit</id>
@@ -935,6 +961,11 @@
             <exclusion>
               <groupId>com.microsoft.playwright</groupId>
               <artifactId>driver-bundle</artifactId>
+            </exclusion>
+            <!-- Excluded to keep the order of the bill of materials stable. -->
+            <exclusion>
+              <groupId>com.google.code.gson</groupId>
+              <artifactId>gson</artifactId>
             </exclusion>
             <exclusion>
               <groupId>org.slf4j</groupId>

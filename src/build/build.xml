@@ -8,7 +8,7 @@
   <property name="debian" location="${basedir}/src/build/debian"/>
   <property name="javac.checks" value="-Xlint:all,-processing,-classfile,-path -Werror"/>
 
-  <!-- The client jar. JarsIT fails if one of its classes uses a class that is neither in this list nor in the JDK. -->
+  <!-- The client jar. JarsIT fails if one of its classes uses a class that is neither in the jar nor in the JDK. -->
   <patternset id="client">
     <include name="io/flomd/client/**"/>
     <include name="io/flomd/wire/**"/>
@@ -115,14 +115,37 @@
     </sequential>
   </macrodef>
 
-  <!-- Builds all jars except flomd.jar: the client library, the command, the starter, the jar for tests, and their sources. -->
-  <target name="jars" depends="licences">
+  <!-- Writes the classes of the client jar to target/stage/client, with the classes of libraries that they use. Those move to the
+       package io.flomd.shaded, so that they cannot conflict with the versions that an application has. -->
+  <target name="client.classes">
     <delete dir="${stage}"/>
-    <copy todir="${stage}/client">
+    <mkdir dir="${stage}"/>
+    <zip destfile="${stage}/unshaded.jar" compress="false">
       <fileset dir="${classes}">
         <patternset refid="client"/>
       </fileset>
+      <zipfileset src="${com.google.code.gson:gson:jar}" includes="com/**/*.class"/>
+      <zipfileset src="${org.yaml:snakeyaml:jar}" includes="org/**/*.class"/>
+    </zip>
+    <java classname="com.eed3si9n.jarjar.Main" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+      <arg value="process"/>
+      <arg file="${basedir}/src/build/client-shading.txt"/>
+      <arg file="${stage}/unshaded.jar"/>
+      <arg file="${stage}/shaded.jar"/>
+    </java>
+    <unzip src="${stage}/shaded.jar" dest="${stage}/client">
+      <patternset includes="**/*.class"/>
+    </unzip>
+    <copy file="${libraries}/client/THIRD-PARTY.txt" todir="${stage}/client/META-INF/io.flomd.client" encoding="UTF-8">
+      <filterchain>
+        <expandproperties/>
+      </filterchain>
     </copy>
+  </target>
+
+  <!-- Builds all jars except flomd.jar: the client library, the command, the starter, the jar for tests, and their sources. -->
+  <target name="jars" depends="licences,client.classes">
     <copy file="${classes}/git.properties" todir="${stage}/client/META-INF/io.flomd.client"/>
     <!-- Only the client library has a module descriptor, which jlink needs. -->
     <javac srcdir="${libraries}/client/java" destdir="${stage}/client" release="17" includeantruntime="false">

@@ -53,7 +53,7 @@ cp -RL linked flom/runtime
 # This file names the vendor and the source of the JDK.
 cp "$tools/../release" flom/runtime/legal/jdk-release
 cp "$project/src/main/scripts/flom" flom/bin
-cp "$project/LICENSE" flom
+cp "$project/LICENSE" classes/META-INF/io.flomd.client/THIRD-PARTY.txt flom
 
 # The flom script recognizes the runtime by this file. It names the dynamic loader, which differs between processors
 # and between C libraries, and then the platform in words.

@@ -18,7 +18,7 @@ public record Problem(String type, String detail) {
     public static Problem of(String body) {
         String text = body.strip();
         try {
-            JsonObject problem = JsonReader.parseObject(text);
+            JsonObject problem = JsonStream.parseObject(text);
             String detail = problem.text("detail");
             return new Problem(problem.text("type"), detail.isEmpty() ? text : detail);
         } catch (IOException notJson) {

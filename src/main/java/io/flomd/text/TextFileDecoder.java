@@ -1,10 +1,13 @@
 package io.flomd.text;
 
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * Decodes text files as editors save them: UTF-8, with or without a byte order mark, or UTF-16 with one.
+ * Decodes text files as editors save them: UTF-8, with or without a byte order mark, or UTF-16 with one. The encoding
+ * is detected by the class with which Spring reads {@code application.yml}.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
@@ -17,16 +20,17 @@ public final class TextFileDecoder {
 
     private TextFileDecoder() {}
 
-    /** Returns the text without its byte order mark. */
+    /** Returns the text without its byte order mark. Bytes that cannot be decoded become {@link #DAMAGED}. */
     public static String of(byte[] bytes) {
-        if (startsWith(bytes, 0xEF, 0xBB, 0xBF)) {
-            return text(bytes, 3, StandardCharsets.UTF_8);
-        } else if (startsWith(bytes, 0xFF, 0xFE)) {
-            return text(bytes, 2, StandardCharsets.UTF_16LE);
-        } else if (startsWith(bytes, 0xFE, 0xFF)) {
-            return text(bytes, 2, StandardCharsets.UTF_16BE);
+        try (UnicodeReader reader = new UnicodeReader(new ByteArrayInputStream(bytes))) {
+            // An empty read only detects the encoding. The reader itself would refuse a whole file for one damaged
+            // byte, even in a comment, and would not name the line.
+            reader.read(new char[0]);
+            String text = new String(bytes, reader.getEncoding());
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return text(bytes, 0, StandardCharsets.UTF_8);
     }
 
     /**
@@ -43,21 +47,5 @@ public final class TextFileDecoder {
             return text.charAt(last) == first;
         }
         return PRINTED_QUOTES.indexOf(first) >= 0 && PRINTED_QUOTES.indexOf(text.charAt(last)) >= 0;
-    }
-
-    private static String text(byte[] bytes, int from, Charset charset) {
-        return new String(bytes, from, bytes.length - from, charset);
-    }
-
-    private static boolean startsWith(byte[] bytes, int... mark) {
-        if (bytes.length < mark.length) {
-            return false;
-        }
-        for (int i = 0; i < mark.length; i++) {
-            if ((bytes[i] & 0xFF) != mark[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 }

@@ -94,6 +94,9 @@ final class DeterminismRules {
         return classes()
                 .that()
                 .resideInAnyPackage(pure)
+                // This class passes a byte array to a library as a stream. Another rule limits the libraries of text.
+                .and()
+                .doNotHaveFullyQualifiedName("io.flomd.text.TextFileDecoder")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(

@@ -31,7 +31,7 @@ public final class FuzzRun {
             "io.flomd.table.SnapshotFuzzTest",
             "io.flomd.cluster.EntryFuzzTest",
             "io.flomd.tls.PemFileFuzzTest",
-            "io.flomd.json.JsonReaderFuzzTest",
+            "io.flomd.json.JsonStreamFuzzTest",
             "io.flomd.cli.options.CommandLineFuzzTest");
     private static final String TOGETHER = "together";
     /**

@@ -182,7 +182,7 @@ class JarsIT {
                             .filter(one -> !one.isPrimitive() && !inside.contains(one.getName()))
                             .map(JavaClass::getName)
                             // Skip these annotations, because the JVM ignores annotations whose classes are missing.
-                            .filter(name -> !name.equals("com.google.errorprone.annotations.concurrent.GuardedBy"))
+                            .filter(name -> !name.startsWith("com.google.errorprone.annotations."))
                             .filter(name -> !name.startsWith("org.jspecify.annotations.") && !isInJdk(name)))
                     .isEmpty();
             assertThat(jar.names())
@@ -190,7 +190,29 @@ class JarsIT {
                             || name.equals("module-info.class")
                             || name.equals("META-INF/MANIFEST.MF")
                             || name.equals("META-INF/LICENSE")
+                            || name.equals("META-INF/io.flomd.client/THIRD-PARTY.txt")
                             || name.equals("META-INF/io.flomd.client/git.properties"));
+        }
+    }
+
+    @Test
+    void clientAndCommandNameTheLibrariesThatTheyContain() throws IOException {
+        for (String name : List.of("flomd-client.jar", "flom.jar")) {
+            try (JarContents jar = new JarContents(Path.of("target", name));
+                    JarContents service = new JarContents(SERVICE)) {
+                Set<String> shaded = jar.names().stream()
+                        .filter(file -> file.startsWith("io/flomd/shaded/"))
+                        .map(file -> file.split("/", -1)[3])
+                        .collect(Collectors.toSet());
+                assertThat(shaded).containsExactlyInAnyOrder("gson", "snakeyaml");
+                List<String> libraries = components(service).stream()
+                        .filter(library -> library.shadedIn().isEmpty())
+                        .map(BillOfMaterials.Component::coordinates)
+                        .filter(library -> shaded.contains(library.split(":", -1)[1]))
+                        .toList();
+                assertThat(libraries).hasSameSizeAs(shaded);
+                assertThat(jar.text("META-INF/io.flomd.client/THIRD-PARTY.txt")).contains(libraries);
+            }
         }
     }
 
@@ -205,7 +227,7 @@ class JarsIT {
                     .that()
                     .arePublic()
                     .and()
-                    .resideOutsideOfPackage("io.flomd.client.*")
+                    .resideOutsideOfPackages("io.flomd.client.*", "io.flomd.shaded..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("com.google.errorprone..")

@@ -5,7 +5,7 @@ import io.flomd.cli.admin.TextTable.Fit;
 import io.flomd.cli.service.ServiceHttp;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.json.JsonObject;
-import io.flomd.json.JsonReader;
+import io.flomd.json.JsonStream;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
 import java.io.IOException;
@@ -35,7 +35,7 @@ record JobView(String json, JsonObject job) {
         ServiceHttp.Answer answer = http.job(name);
         String json = answer.response().isOk() ? answer.text() : "";
         try {
-            JsonObject job = json.startsWith("{") ? JsonReader.parseObject(json) : null;
+            JsonObject job = json.startsWith("{") ? JsonStream.parseObject(json) : null;
             return job == null || job.text("state").isEmpty() ? null : new JobView(json, job);
         } catch (IOException e) {
             throw answer.unreadable(e);
@@ -55,7 +55,7 @@ record JobView(String json, JsonObject job) {
         long stated = job.number("overdueAfterMillis");
         lines.add("Last success: " + time(job.text("lastSuccess")) + ". Overdue after: " + time(job.text("overdueAt"))
                 + (stated == 0 ? "." : " (--overdue-after=" + TimeWithUnit.of(stated) + ")."));
-        if (job.members().get("persistent") instanceof Boolean persistent && !persistent) {
+        if (Boolean.FALSE.equals(job.flag("persistent"))) {
             lines.add("The server keeps these records in memory, and loses them when it restarts.");
         }
         TextTable table = new TextTable(COLUMNS);

@@ -14,7 +14,6 @@ import io.flomd.json.JsonObject;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -33,18 +32,34 @@ public record JobsCommand(ServiceHttp http, CommandSettings settings, Output out
 
     public int run() throws CommandFailure, InterruptedException {
         boolean onlyFailing = settings.line.has(Options.FAILING);
-        List<JsonObject> jobs = new JobList(http, onlyFailing).read(this::onWait);
-        if (settings.line.has(Options.JSON)) {
-            output.out("{\"items\":" + JsonText.of(jobs) + "}");
-        } else if (!jobs.isEmpty()) {
+        JobList list = new JobList(http, onlyFailing);
+        int count = settings.line.has(Options.JSON)
+                ? printJson(list.read(JsonObject::toString, this::onWait))
+                : printTable(list.read(JobsCommand::row, this::onWait), onlyFailing);
+        return onlyFailing && count > 0 ? settings.status(ExitCase.FAILED) : ExitStatus.OK;
+    }
+
+    /** Returns the number of jobs. */
+    private int printJson(List<String> jobs) {
+        output.outPart("{\"items\":[");
+        for (int i = 0; i < jobs.size(); i++) {
+            output.outPart((i == 0 ? "" : ",") + jobs.get(i));
+        }
+        output.out("]}");
+        return jobs.size();
+    }
+
+    /** Returns the number of jobs. */
+    private int printTable(List<List<String>> rows, boolean onlyFailing) {
+        if (!rows.isEmpty()) {
             TextTable table = new TextTable(COLUMNS);
-            jobs.forEach(job -> table.add(row(job)));
+            rows.forEach(table::add);
             int width = output.terminalWidth();
             table.lines(width == 0 ? JobView.PIPE_WIDTH : width).forEach(output::out);
         } else if (!onlyFailing) {
             output.out("The server knows no scheduled jobs.");
         }
-        return onlyFailing && !jobs.isEmpty() ? settings.status(ExitCase.FAILED) : ExitStatus.OK;
+        return rows.size();
     }
 
     private void onWait(CommandFailure why) {
@@ -59,7 +74,7 @@ public record JobsCommand(ServiceHttp http, CommandSettings settings, Output out
         JsonObject run = job.objects("runs").stream()
                 .skip(job.number("failureIndex"))
                 .findFirst()
-                .orElse(new JsonObject(Map.of()));
+                .orElse(JsonObject.EMPTY);
         return Stream.of(
                         EscapedText.of(job.text("name")),
                         EscapedText.of(job.text("state")),

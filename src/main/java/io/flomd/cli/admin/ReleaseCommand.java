@@ -9,7 +9,7 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.cli.terminal.Output;
 import io.flomd.http.HttpCall;
-import io.flomd.json.JsonReader;
+import io.flomd.json.JsonStream;
 import io.flomd.json.Problem;
 import io.flomd.text.EscapedText;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) 
             return ExitStatus.OK;
         }
         try {
-            TerminalViews.release(JsonReader.parseObject(text)).forEach(output::out);
+            TerminalViews.release(JsonStream.parseObject(text)).forEach(output::out);
         } catch (IOException e) {
             throw answer.unreadable(e);
         }

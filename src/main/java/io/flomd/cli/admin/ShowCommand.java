@@ -13,9 +13,9 @@ import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.cli.terminal.Output;
 import io.flomd.cli.terminal.StandardStreams;
 import io.flomd.text.EscapedText;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Reader;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -35,6 +35,7 @@ public record ShowCommand(
         String process) {
     private static final int NO_SUCH_RESOURCE = 1;
     private static final String NO_LOCKS = "{\"resources\":[],\"awaitingCreation\":[]}";
+    private static final int PART_LENGTH = 8192;
     private static final int WATCH_MILLIS = 2_000;
     /** Moves the cursor to the top left and clears the terminal. */
     private static final String CLEAR = "\u001b[H\u001b[J";
@@ -93,16 +94,21 @@ public record ShowCommand(
         return name == null || statuses.isEmpty() ? ExitStatus.OK : status(http.listing(name, process));
     }
 
-    /** Prints each line as it arrives, because the listing may be long. */
+    /** Prints the listing as it arrives, because it may be long. In JSON, it is a single line. */
     private void copy(ServiceHttp.Answer answer, @Nullable JobView addedJob) throws CommandFailure {
         Output output = context.output();
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(answer.requireOk().body(), StandardCharsets.UTF_8))) {
-            String line = lines.readLine();
-            line = line == null || addedJob == null ? line : addedJob.addTo(line);
-            while (line != null && !output.hasLostOutput()) {
-                output.out(line);
-                line = lines.readLine();
+        try (Reader listing = new InputStreamReader(answer.requireOk().body(), StandardCharsets.UTF_8)) {
+            char[] buffer = new char[PART_LENGTH];
+            String part = "";
+            for (int length = listing.read(buffer);
+                    length >= 0 && !output.hasLostOutput();
+                    length = listing.read(buffer)) {
+                boolean isFirst = part.isEmpty();
+                part = new String(buffer, 0, length);
+                output.outPart(isFirst && addedJob != null ? addedJob.addTo(part) : part);
+            }
+            if (!part.isEmpty() && !part.endsWith("\n")) {
+                output.out("");
             }
         } catch (IOException e) {
             throw answer.unreadable(e);

@@ -1,8 +1,7 @@
 package io.flomd.cli.service;
 
 import io.flomd.json.JsonObject;
-import io.flomd.json.JsonReader;
-import java.io.BufferedReader;
+import io.flomd.json.JsonStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -61,25 +60,23 @@ public final class LockListing {
 
     public static LockListing read(InputStream body) throws IOException {
         LockListing listing = new LockListing();
-        JsonReader json = new JsonReader(new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8)));
+        JsonStream json = new JsonStream(new InputStreamReader(body, StandardCharsets.UTF_8));
         json.beginObject();
         while (json.hasNext()) {
             switch (json.readName()) {
                 // The service sends its current time before the resources, so durations can be computed while
                 // streaming.
-                case "at" -> listing.at = json.readString();
-                case "cutOffMillis" ->
-                    listing.staleness =
-                            Duration.ofMillis(json.readValue() instanceof Number millis ? millis.longValue() : 0);
+                case "at" -> listing.at = json.readText();
+                case "cutOffMillis" -> listing.staleness = Duration.ofMillis(json.readNumber());
                 case "resources" -> listing.readResources(json);
                 case "awaitingCreation" -> listing.readClaims(json, false);
-                default -> json.readValue();
+                default -> json.skipValue();
             }
         }
         return listing;
     }
 
-    private void readResources(JsonReader json) throws IOException {
+    private void readResources(JsonStream json) throws IOException {
         json.beginArray();
         while (json.hasNext()) {
             long before = entries.size() + omitted;
@@ -87,10 +84,10 @@ public final class LockListing {
             json.beginObject();
             while (json.hasNext()) {
                 switch (json.readName()) {
-                    case "name" -> name = json.readString();
+                    case "name" -> name = json.readText();
                     case "holders" -> readClaims(json, true);
                     case "waiters" -> readClaims(json, false);
-                    default -> json.readValue();
+                    default -> json.skipValue();
                 }
             }
             if (entries.size() + omitted == before) {
@@ -99,7 +96,7 @@ public final class LockListing {
         }
     }
 
-    private void readClaims(JsonReader json, boolean areHolders) throws IOException {
+    private void readClaims(JsonStream json, boolean areHolders) throws IOException {
         json.beginArray();
         while (json.hasNext()) {
             JsonObject claim = json.readObject();

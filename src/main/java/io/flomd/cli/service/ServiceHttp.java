@@ -76,10 +76,14 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
             return status() == HttpURLConnection.HTTP_UNAUTHORIZED || status() == HttpURLConnection.HTTP_FORBIDDEN;
         }
 
-        /** Reads the body as text, up to {@link #MAX_TEXT_BYTES}. */
+        /** Reads the body as text. It may have up to {@link #MAX_TEXT_BYTES}. */
         public String text() throws CommandFailure {
             try {
-                return new String(body().readNBytes(MAX_TEXT_BYTES), StandardCharsets.UTF_8).strip();
+                byte[] bytes = body().readNBytes(MAX_TEXT_BYTES + 1);
+                if (bytes.length > MAX_TEXT_BYTES) {
+                    throw new IOException("it is longer than the limit of " + MAX_TEXT_BYTES + " bytes");
+                }
+                return new String(bytes, StandardCharsets.UTF_8).strip();
             } catch (IOException e) {
                 throw unreadable(e);
             }

@@ -54,6 +54,11 @@ public final class Output {
         print(out, line);
     }
 
+    /** Prints a part of a text that is too long to be held in memory, and adds no line break. */
+    public void outPart(String part) {
+        out.print(part);
+    }
+
     /** Whether a write to stdout failed, because its reader is gone or the disk is full. */
     public boolean hasLostOutput() {
         return out.checkError();

@@ -3,7 +3,7 @@ package io.flomd.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cli.service.LockListing;
-import io.flomd.json.JsonReader;
+import io.flomd.json.JsonStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -94,11 +94,11 @@ class TerminalViewsTest {
         String released =
                 "\"released\":{\"name\":\"/a\",\"heldMillis\":61000,\"client\":{\"process\":\"ci@web1 job[7]\"}}";
         String waiter = "{\"client\":{\"address\":\"192.0.2.7\"}}";
-        assertThat(TerminalViews.release(JsonReader.parseObject("{" + released + ",\"next\":[]}")))
+        assertThat(TerminalViews.release(JsonStream.parseObject("{" + released + ",\"next\":[]}")))
                 .containsExactly(
                         "Released /a, which ci@web1 job[7] had held for 1m1s.", "No waiting client has acquired it.");
         String five = String.join(",", Collections.nCopies(5, waiter));
-        assertThat(TerminalViews.release(JsonReader.parseObject("{" + released + ",\"next\":[" + five + "]}")))
+        assertThat(TerminalViews.release(JsonStream.parseObject("{" + released + ",\"next\":[" + five + "]}")))
                 .endsWith("It is now held by 192.0.2.7, 192.0.2.7, 192.0.2.7 and 2 more.");
     }
 
