@@ -1,4 +1,4 @@
-# The scripts in .ci decide what is checked. This workflow only gives them a machine and a JDK.
+# The scripts in .ci decide what is checked. This workflow only gives them a machine, a JDK and the servers of Kubernetes.
 name: CI
 
 on:
@@ -39,7 +39,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
       - run: flomd/.ci/run
-      - run: flomd/.ci/release
+      - run: flomd/src/build/install-kubernetes.sh && flomd/.ci/release
         if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
       - uses: actions/upload-artifact@v4
         if: always()

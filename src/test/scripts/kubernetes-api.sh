@@ -10,7 +10,7 @@ if [ "${1-}" != --isolated ]; then
     programs=$(realpath "$(dirname "$0")/../../..")/target/kubernetes
     PATH=$PATH:$programs/bin
     if ! command -v kube-apiserver >/dev/null; then
-        command -v micromamba >/dev/null || { echo 'kubernetes-api.sh: install kube-apiserver or micromamba' >&2; exit 1; }
+        command -v micromamba >/dev/null || { echo 'kubernetes-api.sh: kube-apiserver is missing; run src/build/install-kubernetes.sh, or install micromamba' >&2; exit 1; }
         micromamba create -q -y -p "$programs" -c conda-forge kubernetes-server
     fi
     work=$(mktemp -d)
