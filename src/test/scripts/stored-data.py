@@ -51,15 +51,15 @@ def wait_until(what: str, condition: Callable[[], bool], pause_seconds: float = 
         time.sleep(pause_seconds)
 
 
-def http(method: str, path: str, form: str = "", lease: str = LEASE, port: int = HTTP_PORT) -> Any:
+def http(method: str, path: str, form: str = "", port: int = HTTP_PORT) -> dict[str, Any]:
     connection = HTTPConnection("127.0.0.1", port, timeout=LIMIT_SECONDS)
-    connection.request(method, path, form, {"Flom-Lease": lease, "Content-Type": "application/x-www-form-urlencoded"})
+    connection.request(method, path, form, {"Flom-Lease": LEASE, "Content-Type": "application/x-www-form-urlencoded"})
     response = connection.getresponse()
     body = response.read()
     connection.close()
     if response.status >= 300:
         raise OSError(f"{method} {path} {form}: {response.status} {body!r}")
-    return json.loads(body or "{}")
+    return dict(json.loads(body or "{}"))
 
 
 def is_ready(port: int) -> bool:
