@@ -87,7 +87,9 @@ class RebootedHostIT {
         }
 
         void serve(String directory, String... environment) {
-            List<String> command = command(environment);
+            List<String> command = command();
+            command.addAll(OutsideContainer.WRAPPER);
+            command.addAll(List.of(environment));
             command.addAll(ServerLauncher.command(PackagedService.arguments()));
             command.add("--flom.daemon.unicast-address=" + LOCAL);
             command.add("--flom.cluster.data-directory=" + root.resolve(directory));
@@ -130,7 +132,7 @@ class RebootedHostIT {
 
     @BeforeAll
     static void requireTools() {
-        SystemRequirements.requireNamespaces("ip", "sysctl", "curl", "mount", "haproxy", "python3", "node");
+        SystemRequirements.requireNamespaces("ip", "sysctl", "curl", "mount", "sed", "haproxy", "python3", "node");
     }
 
     @BeforeEach
@@ -154,12 +156,6 @@ class RebootedHostIT {
         }
     }
 
-    /** Stops a new server, which must have reached the table level at which promises record boots. */
-    private void stopServer() {
-        servers.process("server").await("table level 7", LIMIT, line -> line.contains("is now at level 7"));
-        servers.stop("server");
-    }
-
     @Test
     void rebootFreesLocalHoldersButNotThoseBehindALocalProxy() throws IOException {
         Boot first = new Boot(networks.host("server"));
@@ -179,7 +175,7 @@ class RebootedHostIT {
                 first.hold(LOCAL, "/leased", LEASE),
                 first.start("PYTHONPATH=src/clients/python/src", "python3", "-Bc", PYTHON),
                 first.start("node", "-e", NODE));
-        stopServer();
+        servers.stop("server");
         first.host.killProcesses();
 
         Boot second = new Boot(first.host);
@@ -206,7 +202,7 @@ class RebootedHostIT {
         RunningProcess plain = old.hold(LOCAL, "/plain");
         RunningProcess leased = old.hold(LOCAL, "/leased", LEASE);
         awaitRunning(plain, leased);
-        stopServer();
+        servers.stop("server");
         move.run();
 
         Boot next = new Boot(networks.host("next"));

@@ -7,6 +7,7 @@ import io.flomd.client.Haproxy;
 import io.flomd.network.ClusterNodes;
 import io.flomd.network.ClusterNodes.Layout;
 import io.flomd.network.Host;
+import io.flomd.network.OutsideContainer;
 import io.flomd.network.PackagedService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,9 @@ final class Deployment implements AutoCloseable {
                 "LD_PRELOAD=" + programs.hangingDisk(),
                 "HANGING_DISK=" + hangingDiskLink(),
                 "SLOW_DISK=" + slowDiskLink()));
+        if (fault.target == Fault.Target.SHARED_HOST) {
+            words.addAll(OutsideContainer.WRAPPER);
+        }
         words.addAll(fault.restartsAtOnce() ? PREFERRED_SESSION : OWN_SESSION);
         return words;
     }
