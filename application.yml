@@ -154,7 +154,7 @@ flom:
     # Allowed: 1s to 7d
     max-clock-difference: 10s
     # Highest table level (feature set) that this node allows; auto means the highest level that its release supports.
-    # To be able to roll back, set this to the current level before you upgrade. Allowed: auto, or 2 to 1000000
+    # To be able to roll back, set this to the current level before you upgrade. Allowed: auto, or 7 to 1000000
     max-level: auto
     # Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if its table differs
     # from that of the majority. Allowed: 0s to 7d

@@ -6,7 +6,6 @@ import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LockEngine;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.LockMode;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
 import io.flomd.table.model.LeaseKey;
@@ -16,9 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one step between decoding a lock request and submitting it. It checks the request's values, the access rules, the
- * table level and the drain, in this order. A request that cannot acquire anything new needs no permission and is
- * admitted during a drain, because a holder must always be able to weaken and finish what it has. Thread-safe.
+ * The one step between decoding a lock request and submitting it. It checks the request's values, the access rules and
+ * the drain, in this order. A request that cannot acquire anything new needs no permission and is admitted during a
+ * drain, because a holder must always be able to weaken and finish what it has. Thread-safe.
  */
 public record Admission(LockEngine engine, AccessControl access, LeaseBounds bounds) {
     private static final Verdict ADMITTED = new Verdict.Admitted(LockTimes.NONE);
@@ -30,26 +29,15 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
     public Verdict ofConnection(AccessSubject subject, AcquireRequest request, boolean isDraining) {
         Compound compound = request.compound();
         boolean isNew = compound == null || !compound.downgrades();
-        return Objects.requireNonNullElse(refusal(subject, request, request, isNew, isDraining), ADMITTED);
+        return Objects.requireNonNullElse(refusal(subject, request, isNew, isDraining), ADMITTED);
     }
 
-    /**
-     * Decides a request of a lease.
-     *
-     * @param submitted what the table will receive, which differs from the request if that is split into single locks
-     */
-    public Verdict ofLease(AccessSubject subject, AcquireRequest request, AcquireRequest submitted, LeaseTerms terms) {
+    /** Decides a request of a lease. */
+    public Verdict ofLease(AccessSubject subject, AcquireRequest request, LeaseTerms terms) {
         Verdict verdict = invalid(request, terms);
         if (verdict == null) {
-            // The table does not know a split request by its number.
-            boolean isSplit = !request.equals(submitted);
-            boolean isNew = isSplit || !engine.query(table -> table.knowsLease(terms.key, terms.number));
-            verdict = refusal(
-                    subject,
-                    request,
-                    submitted,
-                    isNew,
-                    engine.isRefusedWhileDraining(terms.key, isSplit ? 0 : terms.number));
+            boolean isNew = !engine.query(table -> table.knowsLease(terms.key, terms.number));
+            verdict = refusal(subject, request, isNew, engine.isRefusedWhileDraining(terms.key, terms.number));
         }
         return verdict != null
                 ? verdict
@@ -69,21 +57,7 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
     public @Nullable Verdict ofJob(AccessSubject subject, JobMessage message) {
         AcquireRequest lock = new AcquireRequest(message.job(), LockMode.EX, 0, false, true, 0);
         // A report concerns only the caller's own attempt, and a holder must always be able to finish.
-        if (!message.step().isReport() && !access.allowsLock(subject, lock)) {
-            return denial(subject, lock);
-        } else if (engine.query(LockTable::level) < LockTable.LEVEL_6) {
-            return new Verdict.Unsupported(
-                    "the cluster cannot run jobs once per period until all nodes run flomd 1.2.0 or later"
-                            + " and flom.cluster.max-level allows table level 6");
-        }
-        return message.isPlain() || acceptsJobDetails()
-                ? null
-                : new Verdict.Unsupported("the details of a job require table level 7");
-    }
-
-    /** Whether a job's message may have details, which a node of 1.2.0 could not read in the replicated log. */
-    public boolean acceptsJobDetails() {
-        return engine.query(LockTable::level) >= LockTable.LEVEL_7;
+        return message.step().isReport() || access.allowsLock(subject, lock) ? null : denial(subject, lock);
     }
 
     private static Verdict denial(AccessSubject subject, AcquireRequest lock) {
@@ -91,19 +65,11 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
     }
 
     private @Nullable Verdict refusal(
-            AccessSubject subject,
-            AcquireRequest request,
-            AcquireRequest submitted,
-            boolean isNew,
-            boolean isDraining) {
+            AccessSubject subject, AcquireRequest request, boolean isNew, boolean isDraining) {
         for (AcquireRequest lock : request.locks()) {
             if (isNew && !access.allowsLock(subject, lock)) {
                 return denial(subject, lock);
             }
-        }
-        String unsupported = engine.whyUnsupported(submitted);
-        if (unsupported != null) {
-            return new Verdict.Unsupported(unsupported);
         }
         return isNew && isDraining ? new Verdict.Draining() : null;
     }

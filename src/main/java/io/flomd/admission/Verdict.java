@@ -25,9 +25,6 @@ public sealed interface Verdict {
         public static final String REASON = "the token has been removed from the server";
     }
 
-    /** The cluster has not reached the table level that the request needs. */
-    record Unsupported(String reason) implements Verdict {}
-
     /** The server is shutting down, and accepts no new requests. */
     record Draining() implements Verdict {}
 }

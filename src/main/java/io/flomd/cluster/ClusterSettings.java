@@ -48,9 +48,9 @@ public record ClusterSettings(
     public static final int ELECTIONS_IN_LEASE = 4;
 
     /**
-     * The time after which the clients of a lost node must have given up their locks. A client of release 1.0.0 notices
-     * a silent server within 30 seconds, and kills its job 5 seconds later. Every cluster starts with this value, so
-     * changing it requires a new table level.
+     * The time after which the clients of a lost node must have given up their locks. A client notices a silent server
+     * within 30 seconds, and kills its job at most 5 seconds later. Every cluster starts with this value, so changing
+     * it requires a new table level.
      */
     public static final Duration LOSS_GRACE = Duration.ofSeconds(35);
 

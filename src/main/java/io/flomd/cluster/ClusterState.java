@@ -8,6 +8,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.Segment;
 import io.flomd.table.SnapshotReader;
 import io.flomd.table.SnapshotWriter;
+import io.flomd.table.TableRules;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.timestamp.TableZone;
@@ -48,12 +49,10 @@ final class ClusterState {
      */
     private static final int VERSION_1 = 1;
     /**
-     * The table level at which a new cluster starts. Every release that can join a cluster supports this level. The
-     * leader raises the level once all members have announced that they support a higher one.
+     * The table level after the first entry of a log, which is part of the log's format. The leader raises it before
+     * any client is served (see {@link LevelPolicy}).
      */
     private static final int BOOTSTRAP_LEVEL = 2;
-
-    private static final int LEASES_LEVEL = 2;
 
     /** A smaller difference between the two clocks is ordinary drift. */
     private static final long MIN_OUTAGE_MICROS = 1_000_000;
@@ -135,10 +134,11 @@ final class ClusterState {
         for (int number = 1; number <= count; number++) {
             table.nodes.add(KnownNode.read(in, number, version == VERSION));
         }
-        if (level >= LockTable.LEVEL_5) {
+        TableRules rules = new TableRules(level);
+        if (rules.hasLossGrace()) {
             table.releases.read(in);
         }
-        if (level >= LockTable.LEVEL_6) {
+        if (rules.hasPromises()) {
             for (KnownNode node : table.nodes) {
                 node.isStopping = in.readBoolean();
                 node.hasPromised = in.readBoolean();
@@ -172,10 +172,10 @@ final class ClusterState {
         out.writeLong(leaseMicros);
         out.writeInt(nodes.size());
         nodes.forEach(node -> node.write(out));
-        if (locks.level() >= LockTable.LEVEL_5) {
+        if (locks.rules().hasLossGrace()) {
             releases.write(out);
         }
-        if (locks.level() >= LockTable.LEVEL_6) {
+        if (locks.rules().hasPromises()) {
             for (KnownNode node : nodes) {
                 out.writeBoolean(node.isStopping);
                 out.writeBoolean(node.hasPromised);
@@ -235,7 +235,7 @@ final class ClusterState {
         leaseMicros = start.leaseMicros();
         nodes.forEach(node -> node.extendLease(monotonicMicros + graceMicros));
         shared.clear();
-        if (head.version() > EntryCodec.VERSION_1 && locks.level() == LockTable.FIRST_LEVEL) {
+        if (head.version() > EntryCodec.VERSION_1 && !locks.rules().isSameOnAllNodes()) {
             settingsWhenShared = start.settings();
         } else {
             configure(start.settings(), head.wallMicros());
@@ -261,9 +261,9 @@ final class ClusterState {
      */
     private void tick(long wallMicros, long elapsedMicros) {
         apply(
-                locks.level() < LEASES_LEVEL
-                        ? new LockCommand.Tick(wallMicros)
-                        : new LockCommand.Tick(wallMicros, monotonicMicros, elapsedMicros >= leaseMicros));
+                locks.rules().hasLeases()
+                        ? new LockCommand.Tick(wallMicros, monotonicMicros, elapsedMicros >= leaseMicros)
+                        : new LockCommand.Tick(wallMicros));
     }
 
     /**
@@ -273,7 +273,7 @@ final class ClusterState {
      * @param outageMicros how much further the wall clock has advanced than the monotonic time since the previous entry
      */
     private void countOutage(long outageMicros, long wallMicros) {
-        if (outageMicros >= MIN_OUTAGE_MICROS && locks.level() >= LockTable.LEVEL_5) {
+        if (outageMicros >= MIN_OUTAGE_MICROS && locks.rules().keepTimesRunDuringOutages()) {
             apply(new LockCommand.CountOutage(outageMicros, wallMicros));
         }
     }
@@ -468,7 +468,7 @@ final class ClusterState {
         @Override
         public void onDeparture(int number, long epoch, boolean isStopping, boolean hasPromised) {
             KnownNode node = nodeInEpoch(number, epoch);
-            if (node != null && locks.level() >= LockTable.LEVEL_6) {
+            if (node != null && locks.rules().hasPromises()) {
                 node.isStopping |= isStopping;
                 node.hasPromised = hasPromised;
             }
@@ -476,7 +476,7 @@ final class ClusterState {
 
         @Override
         public void onSetLossGrace(long graceMicros) {
-            if (locks.level() >= LockTable.LEVEL_5) {
+            if (locks.rules().hasLossGrace()) {
                 releases.graceMicros = graceMicros;
             }
         }
@@ -571,7 +571,7 @@ final class ClusterState {
         private void endEpoch(KnownNode node, boolean isDisconnected) {
             node.open = false;
             long last = locks.lastSessionOf(node.number);
-            if (locks.level() < LockTable.LEVEL_5) {
+            if (!locks.rules().hasLossGrace()) {
                 apply(new LockCommand.LoseNode(node.number, last, wallMicros));
                 return;
             }

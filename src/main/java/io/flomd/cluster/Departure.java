@@ -1,6 +1,5 @@
 package io.flomd.cluster;
 
-import io.flomd.table.LockTable;
 import io.flomd.table.SnapshotWriter;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +37,7 @@ final class Departure {
     /** Follows the state of the cluster. Returns whether there is news for the other nodes. */
     boolean update(ClusterState state) {
         KnownNode node = state.node(own);
-        if (node == null || !clients.isOpen() || state.locks().level() < LockTable.LEVEL_6) {
+        if (node == null || !clients.isOpen()) {
             finishIf(true);
             return false;
         }
@@ -61,8 +60,8 @@ final class Departure {
     }
 
     /** Adds this node's state to a heartbeat, if the cluster does not know it yet. */
-    void report(SnapshotWriter out, KnownNode node, int level) {
-        if (level >= LockTable.LEVEL_6 && (node.isStopping != isStopping || node.hasPromised != hasPromised)) {
+    void report(SnapshotWriter out, KnownNode node) {
+        if (node.isStopping != isStopping || node.hasPromised != hasPromised) {
             EntryOperations.writeDeparture(out, node.number, node.epoch, isStopping, hasPromised);
         }
     }

@@ -1,13 +1,11 @@
 package io.flomd.cluster;
 
-import io.flomd.table.LockTable;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 
 /**
- * The leader's background duties: it shares its table after an upgrade from level 1, raises the table level when all
- * members support the next one, sets the grace period for lost nodes, and starts consistency checks. The caller must
+ * The leader's background duties: it shares its table after an upgrade from level 1, raises the table level as far as
+ * the {@link LevelPolicy} allows, sets the grace period for lost nodes, and starts consistency checks. The caller must
  * hold the engine's lock.
  */
 final class LeaderMaintenance {
@@ -21,6 +19,7 @@ final class LeaderMaintenance {
     private final ClusterSettings settings;
     private final ReplicatedLog log;
     private final CommandReplicator replicator;
+    private final LevelPolicy levels;
     private long sharingTerm;
     private Iterator<byte[]> segments = Collections.emptyIterator();
     /** The table segment that the leader proposed most recently. {@link #number} is the index of that segment. */
@@ -36,10 +35,11 @@ final class LeaderMaintenance {
     private long checkedMicros;
     private long lastCheck;
 
-    LeaderMaintenance(ClusterSettings settings, ReplicatedLog log, CommandReplicator replicator) {
+    LeaderMaintenance(ClusterSettings settings, ReplicatedLog log, CommandReplicator replicator, LevelPolicy levels) {
         this.settings = settings;
         this.log = log;
         this.replicator = replicator;
+        this.levels = levels;
     }
 
     /**
@@ -99,8 +99,7 @@ final class LeaderMaintenance {
             isLate = true;
         } else if (mayRaiseLevel(table)) {
             raiseLevel(table);
-        } else if (table.locks().level() >= LockTable.LEVEL_5
-                && table.lossGraceMicros() != settings.lossGraceMicros()) {
+        } else if (table.locks().rules().servesClients() && table.lossGraceMicros() != settings.lossGraceMicros()) {
             replicator.propose(out -> EntryOperations.writeSetLossGrace(out, settings.lossGraceMicros()));
         } else if (checkMicros > 0 && elapsedMicros >= 0 && nowMicros - checkedMicros >= checkMicros) {
             checkedMicros = nowMicros;
@@ -114,25 +113,21 @@ final class LeaderMaintenance {
     }
 
     private boolean mayRaiseLevel(ClusterState table) {
-        int level = table.locks().level();
-        return level < settings.maxLevel() && allSupport(table, level + 1);
+        return table.locks().level() < settings.maxLevel() && table.locks().level() < allowedLevel(table);
     }
 
+    private int allowedLevel(ClusterState table) {
+        return levels.allowedLevel(table, log.status().ids(), replicator.elapsedMicros());
+    }
+
+    /** Takes all steps in one entry, so that nothing happens at the table levels in between. */
     private void raiseLevel(ClusterState table) {
-        int next = table.locks().level() + 1;
-        replicator.propose(out -> EntryOperations.writeRaiseLevel(out, next, settings.release()));
-    }
-
-    /**
-     * Whether every member supports the table level. For a member that is down, the level that it announced last is
-     * used.
-     */
-    private boolean allSupport(ClusterState table, int level) {
-        List<LogStatus.Member> members = log.status().members();
-        return !members.isEmpty()
-                && members.stream().allMatch(member -> {
-                    KnownNode node = table.node(member.id());
-                    return node != null && node.level >= level;
-                });
+        int current = table.locks().level();
+        int allowed = allowedLevel(table);
+        replicator.propose(out -> {
+            for (int next = current + 1; next <= allowed; next++) {
+                EntryOperations.writeRaiseLevel(out, next, settings.release());
+            }
+        });
     }
 }

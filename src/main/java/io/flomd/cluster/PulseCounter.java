@@ -23,8 +23,9 @@ final class PulseCounter {
                 .filter(node -> !node.id.equals(ownId))
                 .mapToLong(node -> node.sentMicros)
                 .sum();
+        // No heartbeats are expected until the table serves clients.
         if (latest != heartbeats
-                || state.isUnshared()
+                || !state.locks().rules().servesClients()
                 || Quiescence.isUnused(state.locks().counts())) {
             count++;
         }

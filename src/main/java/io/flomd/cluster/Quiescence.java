@@ -23,12 +23,6 @@ import java.util.Map;
  */
 final class Quiescence {
     /**
-     * The minimum table level at which nodes may stop their heartbeats. At a lower level, the leader might run an
-     * earlier release, which would expire such nodes.
-     */
-    private static final int LEVEL = 4;
-
-    /**
      * An idle node still sends one heartbeat in this many lease periods. That heartbeat reveals faults that Raft's own
      * heartbeats do not, such as a log that accepts no entries.
      */
@@ -83,7 +77,7 @@ final class Quiescence {
      * @param nowMicros monotonic time
      */
     void update(LockTable table, boolean isNodeIdle, long nowMicros, long leaseMicros, long renewMicros) {
-        LogStatus status = table.level() >= LEVEL && isUnused(table.counts()) ? log.status() : null;
+        LogStatus status = isUnused(table.counts()) ? log.status() : null;
         if (status != null && status.role() == LogStatus.Role.LEADER) {
             // Exempt the nodes from expiry for slightly less than a lease time. If a node takes a lock and then dies,
             // it is then expired no later than if it had been sending heartbeats.

@@ -35,6 +35,14 @@ public interface ReplicatedStateMachine {
     int level();
 
     /**
+     * Returns the table level that the latest rise in this process has reached, or 0 if there was none. A snapshot must
+     * follow each rise, so that later starts need not replay entries under the earlier rules. Never blocks.
+     */
+    default int risenLevel() {
+        return 0;
+    }
+
+    /**
      * Returns the reason that was given to {@link ClusterAdmin#remove} for this member, or an empty string if the
      * member is not barred.
      */

@@ -28,7 +28,7 @@ public final class EmbeddedServer implements AutoCloseable {
     public static final Duration DEFAULT_MAX_TTL = Duration.ofDays(1);
     public static final Duration DEFAULT_MAX_HOLD = Duration.ofDays(7);
 
-    private static final Logger LOG = LoggerFactory.getLogger(BlockingSocketServer.LOGGER_NAME);
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedServer.class);
     private static final int MAX_LEASES = 1_000;
 
     private final DeadlockDetector deadlocks = new DeadlockDetector(DeadlockDetector.Action.END);

@@ -192,8 +192,7 @@ final class DeadlockCandidates {
         if (ended != null && ended.deadlock != null) {
             listener.onEnded(ended.deadlock);
         }
-        // Check all candidates again now. Below table level 3, the command that breaks a deadlock may have refused a
-        // different request than the one it names.
+        // Check all candidates again now, because their cycles may have included this request.
         candidates.values().forEach(candidate -> candidate.dueNanos = Math.min(candidate.dueNanos, nowNanos));
     }
 }

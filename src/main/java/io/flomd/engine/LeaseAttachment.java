@@ -1,6 +1,5 @@
 package io.flomd.engine;
 
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockEffect;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's promise that its lease lives only as long as one connection, and that only the end of its process closes
+ * A client's statement that its lease lives only as long as one connection, and that only the end of its process closes
  * that connection in an orderly way (ADR-27).
  *
  * @param number greater than those of the client's earlier connections
@@ -28,7 +27,7 @@ public record LeaseAttachment(long number, String clientAddress) {
         return parts.matches() ? new LeaseAttachment(Long.parseLong(parts.group(1)), parts.group(2)) : null;
     }
 
-    /** Records the attachment in the table. Returns false if the table cannot do that yet. */
+    /** Records the attachment in the table. Returns false if the server does not accept clients. */
     public boolean begin(LockEngine engine, LeaseKey lease) {
         return send(engine, lease, handle -> handle.attach(number));
     }
@@ -39,9 +38,6 @@ public record LeaseAttachment(long number, String clientAddress) {
 
     /** Uses a handle of its own, because that of the connection may be closed before its command is sent. */
     private static boolean send(LockEngine engine, LeaseKey lease, Consumer<LeaseHandle> command) {
-        if (engine.query(LockTable::level) < LockTable.LEVEL_5) {
-            return false;
-        }
         CompletableFuture<Void> answered = new CompletableFuture<>();
         LeaseHandle handle = engine.leaseHandle(lease, effect -> {
             if (effect instanceof LockEffect.LeaseReply) {

@@ -1,7 +1,6 @@
 package io.flomd.leaseapi;
 
 import io.flomd.engine.LockEngine;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
@@ -17,11 +16,9 @@ import reactor.core.publisher.Mono;
  * route must do this before it reveals a grant. The table itself records the reply to a lock request.
  */
 record GrantDelivery(LockEngine engine, LeaseKey key, EventLoop loop) {
-    /** Makes the keep time depend on the delivery. Below table level 6, it applies to every grant. */
+    /** Makes the keep time depend on the delivery. */
     LockTimes track(LockTimes times) {
-        return times.keepMicros() > 0 && engine.query(LockTable::level) >= LockTable.LEVEL_6
-                ? times.with(Delivery.PENDING)
-                : times;
+        return times.keepMicros() > 0 ? times.with(Delivery.PENDING) : times;
     }
 
     /** Records that the client receives all grants in this view. */

@@ -12,7 +12,6 @@ import io.flomd.table.model.LeasedLock;
 import io.flomd.table.model.LockEffect.LeaseReply;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.Obstacle;
-import io.flomd.table.model.SessionInfo;
 import io.flomd.text.TimeWithUnit;
 import io.flomd.text.Traceparent;
 import io.flomd.web.ApiProblem;
@@ -22,7 +21,6 @@ import io.flomd.web.ConcurrencyLimit;
 import io.flomd.web.ProblemType;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -79,16 +77,19 @@ final class HttpAcquisition {
 
     /** @param polls limits how many HTTP requests may wait for a lock at the same time */
     Mono<ApiRoute.Reply> run(Admission admission, ConcurrencyLimit polls) {
-        ClientRequest.Plan plan = new ClientRequest(call, number).plan(wanted);
-        LockTimes times = admit(admission, plan.submitted());
+        LockTimes times = call.delivery().track(admit(admission));
         Duration maxPoll = request.find(LeaseParameters.POLL).orElse(DEFAULT_POLL);
         Duration poll = wanted.mayWait() ? maxPoll : Duration.ZERO;
-        Mono<List<LeaseReply>> submitted = plan.submitter().submit(times, poll, traceAndAudit());
-        Mono<List<LeaseReply>> replies =
+        Mono<LeaseReply> submitted = Mono.defer(() -> {
+            StoredParts.requireNone(call, number);
+            traceAndAudit();
+            return call.acquire(number, wanted, times, poll);
+        });
+        Mono<LeaseReply> reply =
                 poll.isZero() ? submitted : polls.limit(submitted.flux()).singleOrEmpty();
         return request.find(parameters.ttl)
-                .map(ttl -> openLease(ttl).then(replies))
-                .orElse(replies)
+                .map(ttl -> openLease(ttl).then(reply))
+                .orElse(reply)
                 .map(this::respond);
     }
 
@@ -97,28 +98,22 @@ final class HttpAcquisition {
      *
      * @throws ApiProblem if the request is not admitted
      */
-    private LockTimes admit(Admission admission, AcquireRequest submitted) {
-        Verdict verdict = admission.ofLease(call.subject(), wanted, submitted, terms);
+    private LockTimes admit(Admission admission) {
+        Verdict verdict = admission.ofLease(call.subject(), wanted, terms);
         if (verdict instanceof Verdict.Admitted admitted) {
             return admitted.times();
         }
         throw LeaseResponses.notAdmitted(verdict);
     }
 
-    /**
-     * Returns an action that records traces and audit information. The action must run before each lock request is
-     * submitted to the engine, and it receives that request and its number.
-     */
-    private ObjLongConsumer<AcquireRequest> traceAndAudit() {
-        SessionInfo client = call.info();
+    /** Records traces and audit information. It must run before the request is submitted to the engine. */
+    private void traceAndAudit() {
         String traceparent =
                 Traceparent.orNull(request.find(LeaseParameters.TRACEPARENT).orElse(null));
-        return (submitted, submittedNumber) -> {
-            settings.traces().onLeaseRequest(client, call.key().session(), submittedNumber, submitted, traceparent);
-            if (takeOver != null) {
-                takeOver.expect(call.key().session(), submittedNumber);
-            }
-        };
+        settings.traces().onLeaseRequest(call.info(), call.key().session(), number, wanted, traceparent);
+        if (takeOver != null) {
+            takeOver.expect(call.key().session(), number);
+        }
     }
 
     /** Opens or renews the lease. It never shortens the time to live, because the lease's other locks rely on it. */
@@ -135,29 +130,26 @@ final class HttpAcquisition {
                 .then();
     }
 
-    private ApiRoute.Reply respond(List<LeaseReply> replies) {
-        LeaseReply last = replies.get(replies.size() - 1);
-        if (last.status() == LeaseStatus.HELD) {
-            List<LeasedLock> locks =
-                    replies.stream().flatMap(reply -> reply.locks().stream()).toList();
+    private ApiRoute.Reply respond(LeaseReply reply) {
+        if (reply.status() == LeaseStatus.HELD) {
+            List<LeasedLock> locks = reply.locks();
             String ofGrant =
-                    new GrantWarnings(engine, settings.access(), call.subject()).of(last.session(), number, locks);
+                    new GrantWarnings(engine, settings.access(), call.subject()).of(reply.session(), number, locks);
             return LeaseResponses.held(
-                    locks, last, LeaseResponses.both(LeaseResponses.both(resources.warning(), ofGrant), ttlWarning));
-        } else if (last.status() == LeaseStatus.UNKNOWN) {
+                    locks, reply, LeaseResponses.both(LeaseResponses.both(resources.warning(), ofGrant), ttlWarning));
+        } else if (reply.status() == LeaseStatus.UNKNOWN) {
             // The client will retry at another node, so its traces on this node end here.
-            settings.traces().onSessionEnded(last.session());
+            settings.traces().onSessionEnded(reply.session());
         }
-        Obstacle obstacle = engine.query(table -> table.obstacle(wanted, last.session()::equals));
-        if (last.status() != LeaseStatus.WAITING) {
-            throw LeaseResponses.failed(last, wanted, obstacle, call.endReason(last.request()));
+        Obstacle obstacle = engine.query(table -> table.obstacle(wanted, reply.session()::equals));
+        if (reply.status() != LeaseStatus.WAITING) {
+            throw LeaseResponses.failed(reply, wanted, obstacle, call.endReason(reply.request()));
         } else if (wanted.options().takesOver()
-                && !last.locks().get(0).options().takesOver()) {
+                && !reply.locks().get(0).options().takesOver()) {
             throw ApiProblem.of(
                     ProblemType.OTHER_REQUEST,
-                    "request " + ClientRequest.numberOf(last.request())
-                            + " of this lease is still waiting; use a higher request number");
+                    "request " + number + " of this lease is still waiting; use a higher request number");
         }
-        return new LeaseResponses(call.clock()).waiting(last, obstacle, resources.warning());
+        return new LeaseResponses(call.clock()).waiting(reply, obstacle, resources.warning());
     }
 }

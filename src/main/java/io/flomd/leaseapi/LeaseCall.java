@@ -5,12 +5,12 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
+import io.flomd.observability.MeterNames;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockEffect.LeaseReply;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
-import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
 import io.flomd.web.credential.Caller;
 import io.netty.channel.EventLoop;
@@ -63,25 +63,22 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
                 caller.token());
     }
 
-    /**
-     * Throws an {@link ApiProblem} if the server is draining and the lock request with this number is new. If
-     * {@code number} is 0, this method checks whether the lease is new instead.
-     */
-    void checkNotDraining(long number) {
-        if (engine.isRefusedWhileDraining(key, number)) {
-            throw LeaseResponses.shuttingDown();
-        }
-    }
-
     Mono<LeaseReply> ask(Consumer<LeaseHandle> command) {
         return LeaseLongPoll.ask(engine, key, loop(), command);
     }
 
     Mono<LeaseReply> open(Duration ttl, boolean shortens) {
         SessionInfo info = info();
-        return shortens && engine.knowsCompounds()
-                ? ask(handle -> handle.openOrShorten(info, ttl))
-                : ask(handle -> handle.open(info, ttl));
+        return shortens ? ask(handle -> handle.openOrShorten(info, ttl)) : ask(handle -> handle.open(info, ttl));
+    }
+
+    List<LeaseModel.LostLock> lostLocks() {
+        return engine.query(table -> table.lostLocks(key)).stream()
+                .map(lock -> new LeaseModel.LostLock(
+                        StoredParts.clientNumber(lock.request()),
+                        MeterNames.of(lock.status()),
+                        endReason(lock.request())))
+                .toList();
     }
 
     /** Returns why a request was refused or lost; null if that is unknown. */

@@ -212,7 +212,7 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                 "granted",
                 null,
                 new LeaseModel.LeaseEvent(
-                        ClientRequest.numberOf(number),
+                        StoredParts.clientNumber(number),
                         name.text(),
                         Long.toString(token),
                         element,
@@ -224,7 +224,7 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
 
     private static String event(
             String kind, @Nullable Long number, @Nullable String resource, @Nullable String reason) {
-        Long ofClient = number == null ? null : ClientRequest.numberOf(number);
+        Long ofClient = number == null ? null : StoredParts.clientNumber(number);
         return ServerSentEvents.format(
                 kind, null, new LeaseModel.LeaseEvent(ofClient, resource, null, null, reason, null, null, null));
     }
@@ -234,7 +234,7 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                 "lost",
                 null,
                 new LeaseModel.LeaseEvent(
-                        ClientRequest.numberOf(number),
+                        StoredParts.clientNumber(number),
                         name.text(),
                         null,
                         null,

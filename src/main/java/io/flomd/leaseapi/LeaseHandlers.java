@@ -73,7 +73,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         }
         Duration ttl = request.find(parameters.ttl).orElse(null);
         return call.open(ttl == null ? DEFAULT_TTL : ttl, ttl != null)
-                .flatMap(reply -> ClientRequest.lost(call).map(lost -> LeaseResponses.lease(reply, made, lost, null)));
+                .map(reply -> LeaseResponses.lease(reply, made, call.lostLocks(), null));
     }
 
     private Mono<ApiRoute.Reply> renew(ApiRequest request) {
@@ -81,12 +81,11 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         request.find(LeaseParameters.PROMISE)
                 .filter(number -> number > 0)
                 .ifPresent(number -> engine.endPromise(call.key().session(), number));
-        return call.ask(LeaseHandle::renew)
-                .flatMap(reply -> ClientRequest.lost(call).flatMap(lost -> {
-                    LeaseView view = engine.query(table -> table.lease(call.key()));
-                    ApiRoute.Reply response = LeaseResponses.lease(reply, null, lost, view);
-                    return call.delivery().recordAll(view).thenReturn(response);
-                }));
+        return call.ask(LeaseHandle::renew).flatMap(reply -> {
+            LeaseView view = engine.query(table -> table.lease(call.key()));
+            ApiRoute.Reply response = LeaseResponses.lease(reply, null, call.lostLocks(), view);
+            return call.delivery().recordAll(view).thenReturn(response);
+        });
     }
 
     private Mono<ApiRoute.Reply> content(ApiRequest request) {

@@ -65,12 +65,9 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
     private Mono<ApiRoute.Reply> tell(Step step, ApiRequest request) {
         LeaseCall lease = LeaseCall.of(engine, clock, request);
         HttpJobCall call = new HttpJobCall(request);
-        JobMessage whole = call.message(step);
-        JobMessage message = admission.acceptsJobDetails() ? whole : whole.with(JobMessage.Details.NONE);
+        JobMessage message = call.message(step);
         Verdict refusal = admission.ofJob(lease.subject(), message);
-        if (refusal instanceof Verdict.Unsupported unsupported) {
-            throw ApiProblem.of(ProblemType.JOB_REFUSED, REFUSES + unsupported.reason());
-        } else if (refusal != null) {
+        if (refusal != null) {
             throw LeaseResponses.notAdmitted(refusal);
         }
         long wallMillis = clock.wallMillis();

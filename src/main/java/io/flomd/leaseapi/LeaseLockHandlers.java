@@ -104,7 +104,9 @@ record LeaseLockHandlers(
     private Mono<ApiRoute.Reply> release(ApiRequest request) {
         long number = request.get(LeaseParameters.NUMBER);
         LeaseCall call = LeaseCall.of(engine, clock, request);
-        return new ClientRequest(call, number).release().map(LeaseResponses::released);
+        return call.ask(handle -> handle.release(number, false))
+                .flatMap(reply -> StoredParts.release(call, number, reply))
+                .map(LeaseResponses::released);
     }
 
     private Mono<ApiRoute.Reply> holder(ApiRequest request) {
@@ -138,9 +140,7 @@ record LeaseLockHandlers(
         String signedReason = request.caller().signedReason(reason);
         return audit.prepareTakeOver(LeaseResources.of(request).names(), request.caller(), reason)
                 .publishOn(Schedulers.fromExecutor(request.channel().eventLoop()))
-                .flatMap(takeOver -> acquire(request, takeOver, signedReason)
-                        .doFinally(end -> takeOver.holders()
-                                .forEach(holder -> ClientRequest.completeRevocation(engine, holder, signedReason))));
+                .flatMap(takeOver -> acquire(request, takeOver, signedReason));
     }
 
     private Mono<ApiRoute.Reply> acquire(ApiRequest request, @Nullable TakeOver takeOver, @Nullable String reason) {

@@ -47,9 +47,7 @@ record LeaseResponses(EngineClock clock) {
                             + (lock.options().priority() == 0 ? "" : ", or the priority")
                             + (lock.options().group() == null ? "" : ", or the group"));
         }
-        return verdict instanceof Verdict.Unsupported unsupported
-                ? ApiProblem.of(ProblemType.NOT_READY, unsupported.reason())
-                : shuttingDown();
+        return shuttingDown();
     }
 
     static ApiProblem shuttingDown() {
@@ -97,7 +95,7 @@ record LeaseResponses(EngineClock clock) {
                 ? null
                 : view.requests().stream()
                         .filter(request -> request.status() == status)
-                        .map(request -> ClientRequest.numberOf(request.request()))
+                        .map(request -> StoredParts.clientNumber(request.request()))
                         .distinct()
                         .toList();
     }
@@ -165,7 +163,7 @@ record LeaseResponses(EngineClock clock) {
 
     private static String describeOwn(LockView.Holder own) {
         return "this lease already holds " + own.name().text() + " in mode " + own.mode() + " through request "
-                + ClientRequest.numberOf(own.request());
+                + StoredParts.clientNumber(own.request());
     }
 
     static ApiProblem.@Nullable Blocker blocker(@Nullable Obstacle obstacle) {
@@ -264,7 +262,7 @@ record LeaseResponses(EngineClock clock) {
 
     private LeaseModel.LeaseRequest request(LeaseReply reply, LeasedLock lock) {
         return new LeaseModel.LeaseRequest(
-                ClientRequest.numberOf(reply.request()),
+                StoredParts.clientNumber(reply.request()),
                 lock.name().text(),
                 lock.mode().name(),
                 lock.quantity() == 0 ? null : lock.quantity(),
@@ -315,13 +313,13 @@ record LeaseResponses(EngineClock clock) {
             case OTHER_REQUEST ->
                 ApiProblem.of(
                         ProblemType.OTHER_REQUEST,
-                        "request " + ClientRequest.numberOf(reply.request()) + " of this lease is for " + name(reply)
+                        "request " + StoredParts.clientNumber(reply.request()) + " of this lease is for " + name(reply)
                                 + "; use a request number higher than all previous ones");
             default ->
                 ApiProblem.because(
                         ProblemType.REQUEST_OVER,
                         MeterNames.of(reply.status()),
-                        "request " + ClientRequest.numberOf(reply.request()) + " is no longer active: its lock was "
+                        "request " + StoredParts.clientNumber(reply.request()) + " is no longer active: its lock was "
                                 + describeEnd(reply.status()) + inBrackets(reason)
                                 + (reply.lock() == null ? "" : "; delete the request when its work has finished")
                                 + "; a new request needs a higher number");

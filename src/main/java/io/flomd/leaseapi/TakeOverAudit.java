@@ -1,7 +1,6 @@
 package io.flomd.leaseapi;
 
 import io.flomd.resource.ResourceName;
-import io.flomd.table.model.LockView;
 import io.flomd.table.model.SessionId;
 import io.flomd.web.credential.Caller;
 import java.util.List;
@@ -16,10 +15,8 @@ public interface TakeOverAudit {
     Mono<TakeOver> prepareTakeOver(List<ResourceName> names, Caller operator, String reason);
 
     /** One take-over that is about to be submitted to the engine. */
+    @FunctionalInterface
     interface TakeOver {
-        /** Returns the holders that may lose their locks. */
-        List<LockView.Holder> holders();
-
         /**
          * Arranges for the audit log to record the locks that the next command for this request revokes. Call this
          * method before submitting that command.

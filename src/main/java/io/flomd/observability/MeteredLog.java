@@ -177,6 +177,11 @@ public final class MeteredLog implements ReplicatedLog {
         }
 
         @Override
+        public int risenLevel() {
+            return machine.risenLevel();
+        }
+
+        @Override
         public String removal(String id) {
             return machine.removal(id);
         }

@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.LevelPolicy;
 import io.flomd.raft.NodeRecord.State;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,7 +85,7 @@ final class ClusterBootstrap {
         }
         for (NodeHandshake answer : answers) {
             String name = answer.record().node();
-            if (!answer.supportsMemberIds()) {
+            if (!LevelPolicy.servesClients(answer.release().level())) {
                 return name + " runs flomd " + answer.release().name()
                         + "; start all nodes of a new cluster with flomd "
                         + self.release().name();

@@ -14,9 +14,6 @@ import java.util.Map;
  * <p>Time is counted in samples, so a pause of this process does not count. Thread-safe.
  */
 final class IncomingCalls {
-    /** Releases that support this table level send regular handshakes. The silence of earlier ones means nothing. */
-    private static final int CALLING_LEVEL = 5;
-
     /** Three handshakes in a row must be missing. */
     private static final long PATIENCE_MILLIS = 3 * MemberWatch.INTERVAL.toMillis();
 
@@ -34,13 +31,9 @@ final class IncomingCalls {
         long patienceMillis = PATIENCE_MILLIS;
     }
 
-    /** Records the newest table level that a member supports, according to its answer to a handshake. */
-    synchronized void onAnswer(String member, int level) {
-        if (level >= CALLING_LEVEL) {
-            silences.putIfAbsent(member, new Silence());
-        } else {
-            silences.remove(member);
-        }
+    /** Records that a member has answered a handshake. From then on, it is expected to call. */
+    synchronized void onAnswer(String member) {
+        silences.putIfAbsent(member, new Silence());
     }
 
     synchronized void onCall(String member) {

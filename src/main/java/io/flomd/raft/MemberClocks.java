@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.Daemon;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -204,20 +203,16 @@ final class MemberClocks implements AutoCloseable {
                         .callAsync(NodeMessages.CLOCK, NOTHING, ANSWER_TIMEOUT)
                         .whenComplete((answer, failure) -> {
                             long midpointMicros = (sentMicros + machine.nowMicros()) / 2;
-                            execute(() -> onResponse(other, answer, failure, midpointMicros));
+                            execute(() -> onResponse(other, answer, midpointMicros));
                         });
             }
         }
 
-        private void onResponse(
-                RaftPeer other, byte @Nullable [] answer, @Nullable Throwable failure, long midpointMicros) {
+        private void onResponse(RaftPeer other, byte @Nullable [] answer, long midpointMicros) {
             finished++;
             if (answer != null) {
                 answered++;
                 differences.put(other.getId().toString(), Long.parseLong(Utf8.decode(answer)) - midpointMicros);
-            } else if (failure != null && Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-                // Members that run release 0.3 cannot report their time. Count them as having responded.
-                answered++;
             }
             evaluate();
         }

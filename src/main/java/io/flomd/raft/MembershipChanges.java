@@ -203,10 +203,6 @@ final class MembershipChanges {
         if (!found.node().equals(added.name())) {
             throw new RefusedChangeException("the node at " + added.address() + " is " + found.node());
         }
-        if (!found.hasLog() && MemberIds.isBareName(found.id())) {
-            throw new RefusedChangeException(added + " has no member ID of its own; start it with flomd "
-                    + own.release().name() + " and an empty data directory");
-        }
         if (found.state() != NodeRecord.State.REMOVED && found.hasLog() && !answer.isMemberWith(own.record())) {
             throw new RefusedChangeException(
                     added.name() + " belongs to another cluster; empty its data directory first");

@@ -98,21 +98,16 @@ final class MembershipManager {
             // gRPC refuses some host names, such as those with an underscore.
             return CompletableFuture.failedFuture(e);
         }
-        return link.callAsync(NodeMessages.HANDSHAKE, question(), ANSWER_TIMEOUT)
+        return link.callAsync(NodeMessages.HANDSHAKE, ownHandshake().bytes(), ANSWER_TIMEOUT)
                 .thenApply(NodeHandshake::of)
                 .toCompletableFuture();
     }
 
     /** Like {@link #handshake(String)}, but over one of the channels of Ratis. */
     CompletableFuture<NodeHandshake> handshake(Channel over) {
-        return NodeLink.callAsync(over, NodeMessages.HANDSHAKE, question(), ANSWER_TIMEOUT)
+        return NodeLink.callAsync(over, NodeMessages.HANDSHAKE, ownHandshake().bytes(), ANSWER_TIMEOUT)
                 .thenApply(NodeHandshake::of)
                 .toCompletableFuture();
-    }
-
-    private byte[] question() {
-        // A node of release 1.0.0 leaves its cluster for good if a request says that the cluster was recovered.
-        return handshakeWith(record().withoutLineage()).bytes();
     }
 
     /** Returns the handshake of the node at this address, or null if it does not answer. */
@@ -146,16 +141,8 @@ final class MembershipManager {
      * Joins the leader's cluster at an administrator's request, unless this node has a log.
      *
      * @return the handshake of this node
-     * @throws IllegalStateException if the leader runs a release that does not support member ids
      */
     synchronized NodeHandshake join(NodeHandshake leader) {
-        if (!leader.supportsMemberIds()) {
-            throw new IllegalStateException(leader.record().node() + " is the leader and runs flomd "
-                    + leader.release().name()
-                    + ", which cannot add a node running flomd "
-                    + settings.release().name()
-                    + "; make an upgraded node the leader and try again");
-        }
         if (!record().hasLog()) {
             update(own -> own.record().joined(leader.record()));
         }

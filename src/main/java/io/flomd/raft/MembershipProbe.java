@@ -1,5 +1,6 @@
 package io.flomd.raft;
 
+import io.flomd.cluster.LevelPolicy;
 import io.flomd.cluster.MemberIds;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.raft.NodeRecord.State;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.Daemon;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +48,6 @@ final class MembershipProbe {
      * removed. If no confirmation arrives, the closed log is treated as a fatal error.
      */
     private static final Duration REMOVAL_NOTICE_TIMEOUT = Duration.ofSeconds(30);
-
-    private static final String EARLIER =
-            " runs a release whose log is incompatible with this one. This node has not joined and has changed"
-                    + " nothing: stop all nodes, then start them all with flomd ";
 
     private final NodeSettings settings;
     private final NodeLinks links;
@@ -175,7 +171,6 @@ final class MembershipProbe {
         others(settings, peers()).forEach(other -> calls.put(other, membership.handshake(other.address())));
         List<NodeHandshake> answers = new ArrayList<>();
         String missing = null;
-        String incompatible = null;
         for (Map.Entry<NodeAddress, CompletableFuture<NodeHandshake>> call : calls.entrySet()) {
             try {
                 NodeHandshake answer = call.getValue().join();
@@ -184,32 +179,24 @@ final class MembershipProbe {
                 checkForRemoval(call.getKey().address(), answer);
                 answers.add(answer);
             } catch (CompletionException | StatusRuntimeException e) {
-                if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
-                    incompatible = call.getKey() + EARLIER + settings.release().name();
-                }
                 missing = call.getKey() + " is not responding: " + NodeLink.reason(e);
             }
         }
-        updateRecord(answers, incompatible != null);
-        report(explain(membership.ownHandshake(), answers, incompatible == null ? missing : incompatible));
+        updateRecord(answers);
+        report(explain(membership.ownHandshake(), answers, missing));
     }
 
     /**
      * Takes the next step in bootstrapping a cluster or in upgrading a log, if the responses of the other nodes allow
      * it.
-     *
-     * @param hasIncompatibleNode whether a node still runs a release before 0.3
      */
-    private void updateRecord(List<NodeHandshake> answers, boolean hasIncompatibleNode) {
+    private void updateRecord(List<NodeHandshake> answers) {
         if (!isWaitingAlone()) {
             membership.update(own -> ClusterBootstrap.conclude(own, answers, UUID::randomUUID));
         }
-        if (!hasIncompatibleNode) {
-            List<NodeRecord> records =
-                    answers.stream().map(NodeHandshake::record).toList();
-            membership.update(own -> ClusterBootstrap.continueEarlierLog(
-                    own.record(), records, settings.members().size()));
-        }
+        List<NodeRecord> records = answers.stream().map(NodeHandshake::record).toList();
+        membership.update(own -> ClusterBootstrap.continueEarlierLog(
+                own.record(), records, settings.members().size()));
     }
 
     private List<RaftPeer> peers() {
@@ -305,7 +292,8 @@ final class MembershipProbe {
             return null;
         }
         if (own.state() == State.EARLIER) {
-            return missing == null ? "a majority of the nodes must be started with this release" : missing;
+            return "this node's data is from a release before 0.3, and stays unchanged until a majority of the nodes is upgraded; "
+                    + LevelPolicy.advice(settings.release().name());
         }
         String obstacle = ClusterBootstrap.obstacle(self, answers);
         if (obstacle == null && isWaitingAlone()) {

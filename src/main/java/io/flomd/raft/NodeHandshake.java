@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
  *
  * @param level the level of the node's lock table, or 0 if it has none
  * @param release the node's release, with the highest table level that it supports
- * @param settings the members listed in the node's settings; empty for release 0.3, which does not send them
+ * @param settings the members listed in the node's settings
  * @param bootstrap whether the node's settings allow it to bootstrap a cluster
  * @param configuration the index of the last configuration in the node's log, or -1 if there is none
  * @param leaving who is removing the node, and why; empty unless the node is being removed
- * @param commits see {@link CommitEvidence#known}; empty for releases before 1.1.0
+ * @param commits see {@link CommitEvidence#known}
  */
 record NodeHandshake(
         NodeRecord record,
@@ -28,12 +28,6 @@ record NodeHandshake(
         String leaving,
         Map<String, Long> commits) {
     private static final String COMMIT = "commit.";
-
-    /**
-     * The value of {@link #configuration} if the sender runs a release before 1.0.0. Those releases do not send this
-     * field, and do not support member ids.
-     */
-    private static final long NOT_SENT = Long.MAX_VALUE;
 
     /**
      * Parses the output of {@link #bytes}, ignoring properties of later releases.
@@ -49,7 +43,7 @@ record NodeHandshake(
                         values.getProperty("release", ""), Integer.parseInt(values.getProperty("knows", "0"))),
                 NodeRecord.members(values.getProperty("settings", "")),
                 Boolean.parseBoolean(values.getProperty("bootstrap")),
-                Long.parseLong(values.getProperty("configuration", Long.toString(NOT_SENT))),
+                Long.parseLong(values.getProperty("configuration", "-1")),
                 values.getProperty("leaving", ""),
                 values.stringPropertyNames().stream()
                         .filter(key -> key.startsWith(COMMIT))
@@ -70,11 +64,6 @@ record NodeHandshake(
                         .map(commit -> "\n" + COMMIT + commit.getKey() + "=" + commit.getValue())
                         .collect(Collectors.joining())
                 + "\n");
-    }
-
-    /** Whether the node's release distinguishes members by their ids rather than by their names. */
-    boolean supportsMemberIds() {
-        return configuration != NOT_SENT;
     }
 
     /** Whether the node is a current member of the cluster that the given record names. */

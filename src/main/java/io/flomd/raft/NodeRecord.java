@@ -120,10 +120,6 @@ record NodeRecord(
         return state == State.MEMBER && other.lineage.predecessors.contains(cluster);
     }
 
-    NodeRecord withoutLineage() {
-        return new NodeRecord(id, state, cluster, founders, hasSeenCluster, Lineage.NONE, removal);
-    }
-
     NodeRecord withClusterSeen() {
         return new NodeRecord(id, state, cluster, founders, true, lineage, removal);
     }

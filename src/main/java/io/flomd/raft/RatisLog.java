@@ -191,7 +191,7 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
                 clocks,
                 new StallMonitor(node, machine, calls),
                 new MemberWatch(node, membership, answer -> {
-                    calls.onAnswer(answer.record().id(), answer.release().level());
+                    calls.onAnswer(answer.record().id());
                     probe.checkAgainst(answer);
                 }));
     }

@@ -42,13 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Internal: public for technical reasons only. It may change in any release.
  */
 public final class BlockingSocketServer implements AutoCloseable {
-    /**
-     * Name of the embedded server's logger. The name is the same as in earlier releases, because users' logging
-     * settings may refer to it.
-     */
-    public static final String LOGGER_NAME = "io.flomd.server.EmbeddedServer";
-
-    private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
+    private static final Logger LOG = LoggerFactory.getLogger(BlockingSocketServer.class);
     private static final int MAX_MESSAGE_BYTES = 65_536;
     private static final int BUFFER_BYTES = 8_192;
     private static final int MAX_UNANSWERED_REQUESTS = 1_000;

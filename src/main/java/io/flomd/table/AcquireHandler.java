@@ -26,8 +26,8 @@ final class AcquireHandler {
     /** Returns the reason for the refusal, or null if the request was not refused. */
     @Nullable
     Refusal acquire(Session session, long number, AcquireRequest original) {
-        AcquireRequest request = atLevel(original, table.state.level);
-        if (table.state.level >= LockTable.LEVEL_3) {
+        AcquireRequest request = withoutUnknownFeatures(original, table.state.rules);
+        if (table.state.rules.taskWaitsOnlyForLatestRequest()) {
             table.liveCounts.waitingTasks.onNewRequest(request.task(), table.memory);
         }
         Compound compound = request.compound();
@@ -356,7 +356,9 @@ final class AcquireHandler {
             return List.of();
         }
         claim.prioritize(
-                table.state.level < LockTable.LEVEL_4 ? Claim.LEVEL_3_TAKEOVER_PRIORITY : Claim.TAKEOVER_PRIORITY);
+                table.state.rules.takeoverOutranksChildren()
+                        ? Claim.TAKEOVER_PRIORITY
+                        : Claim.LEVEL_3_TAKEOVER_PRIORITY);
         blockers.forEach(holder -> table.sessionCleanup.revoke(holder, claim.takeOverReason()));
         return blockers;
     }
@@ -372,11 +374,9 @@ final class AcquireHandler {
                         : new LockEffect.Enqueued(session.id, number, request.resource(), wait.mode(), false, null));
     }
 
-    /** Returns the request without the features that a table at the given level does not support. */
-    static AcquireRequest atLevel(AcquireRequest request, int level) {
-        if (level >= LockTable.LEVEL_3
-                || request.compound() != null
-                || (level >= LockTable.TASKS_LEVEL && !request.needsLevel3())) {
+    /** Returns the request without the features that these rules do not have. */
+    static AcquireRequest withoutUnknownFeatures(AcquireRequest request, TableRules rules) {
+        if (rules.hasRequestOptions() || request.compound() != null || (rules.hasTasks() && !usesOptions(request))) {
             return request;
         }
         int known = request.resource().type() == ResourceType.SET ? 0 : request.quantity();
@@ -387,7 +387,12 @@ final class AcquireHandler {
                 request.mayWait(),
                 request.mayCreate(),
                 request.lifespanMillis(),
-                level < LockTable.TASKS_LEVEL ? null : request.task(),
+                rules.hasTasks() ? request.task() : null,
                 AcquireOptions.NONE);
+    }
+
+    private static boolean usesOptions(AcquireRequest request) {
+        return !request.options().equals(AcquireOptions.NONE)
+                || (request.resource().type() == ResourceType.SET && request.quantity() > 1);
     }
 }

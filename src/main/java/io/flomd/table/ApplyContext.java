@@ -85,7 +85,7 @@ final class ApplyContext {
     }
 
     int maxOvertakenLevels() {
-        return state.level < LockTable.LEVEL_3 ? Integer.MAX_VALUE : LockTable.MAX_OVERTAKEN_PER_GRANT;
+        return state.rules.limitsOvertakenPaths() ? LockTable.MAX_OVERTAKEN_PER_GRANT : Integer.MAX_VALUE;
     }
 
     long takeToken() {

@@ -22,7 +22,7 @@ final class Claim extends AppendList.Entry implements Groups.Member {
      * high-priority waiter ({@link PriorityRules}).
      */
     static final int MAX_INHERITED_PRIORITY = AcquireOptions.MAX_PRIORITY + 1;
-    /** Priority of a takeover in tables below {@link LockTable#LEVEL_4}. */
+    /** Priority of a takeover without the rule {@link TableRules#takeoverOutranksChildren}. */
     static final int LEVEL_3_TAKEOVER_PRIORITY = MAX_INHERITED_PRIORITY + 1;
     /**
      * Offset that is added to the priority of a child lock. Child locks are granted first, because the other waiters

@@ -137,7 +137,7 @@ final class CommandApplier implements LockCommand.Handler {
     @Override
     public void onMakePromise(LockCommand.MakePromise command) {
         Session session = table.sessions.get(command.session());
-        if (session != null && begin(command, state.level >= LockTable.LEVEL_6)) {
+        if (session != null && begin(command, state.rules.hasPromises())) {
             table.promises.make(session, command);
         }
     }
@@ -168,7 +168,7 @@ final class CommandApplier implements LockCommand.Handler {
 
     @Override
     public void onForgetJob(LockCommand.ForgetJob command) {
-        if (begin(command, state.level >= LockTable.LEVEL_6)) {
+        if (begin(command, state.rules.hasJobs())) {
             table.jobs.forget(command.job());
         }
     }
@@ -208,7 +208,7 @@ final class CommandApplier implements LockCommand.Handler {
      */
     @Override
     public void onEndDeadlock(LockCommand.EndDeadlock command) {
-        if (begin(command, state.level >= LockTable.TASKS_LEVEL && table.sessions.contains(command.session()))) {
+        if (begin(command, state.rules.hasTasks() && table.sessions.contains(command.session()))) {
             DeadlockSearch search =
                     DeadlockSearch.from(table, command.session(), command.resource(), command.request());
             if (search != null) {
@@ -246,7 +246,7 @@ final class CommandApplier implements LockCommand.Handler {
 
     @Override
     public void onLoseSessions(LockCommand.LoseSessions command) {
-        if (begin(command, state.level >= LockTable.LEVEL_5 && command.nodeId() < SessionId.LEASES)) {
+        if (begin(command, state.rules.hasLossGrace() && command.nodeId() < SessionId.LEASES)) {
             sessionCleanup.lose(table.sessions.ofNode(command.nodeId(), command.firstCounter(), command.lastCounter()));
         }
     }
@@ -263,11 +263,11 @@ final class CommandApplier implements LockCommand.Handler {
 
     @Override
     public void onRaiseLevel(LockCommand.RaiseLevel command) {
-        if (begin(command, command.level() == state.level + 1)) {
+        if (begin(command, command.level() == state.rules.level() + 1)) {
             // Raise the next fencing token to the current time. Other nodes may already have issued tokens above the
             // table's counter. If this cluster was restored from a backup, it may also have issued such tokens itself.
             state.nextToken = Math.max(state.nextToken, context.nowMicros);
-            state.level = command.level();
+            state.rules = new TableRules(command.level());
             grantAll();
         }
     }
@@ -285,7 +285,7 @@ final class CommandApplier implements LockCommand.Handler {
 
     @Override
     public void onCountOutage(LockCommand.CountOutage command) {
-        if (begin(command, state.level >= LockTable.LEVEL_5 && command.outageMicros() > 0)) {
+        if (begin(command, state.rules.keepTimesRunDuringOutages() && command.outageMicros() > 0)) {
             table.leases.countOutage(command.outageMicros());
         }
     }

@@ -21,7 +21,7 @@ record CompoundCheck(LockTable table, Session session, long number, AcquireReque
 
     /** Returns null if the request may begin. */
     LockEffect.@Nullable Refused refusal() {
-        if (table.state.level < LockTable.LEVEL_4) {
+        if (!table.state.rules.hasCompoundRequests()) {
             return refused(parts.get(0), Refusal.IMPOSSIBLE, "the lock table has not reached table level 4");
         }
         for (Part part : parts) {

@@ -84,7 +84,9 @@ final class DeadlockSearch {
         return waiter == null
                 ? null
                 : new DeadlockSearch(
-                        table, waiter, table.state.level < LockTable.LEVEL_3 ? Long.MAX_VALUE : waiter.arrival);
+                        table,
+                        waiter,
+                        table.state.rules.deadlockSearchIgnoresLaterRequests() ? waiter.arrival : Long.MAX_VALUE);
     }
 
     private static @Nullable Claim waiter(LockTable table, SessionId id, ResourceName resource, long request) {
@@ -176,9 +178,7 @@ final class DeadlockSearch {
         }
         Resource resource = waiter.attachment.resource;
         boolean isFuture = edges == Edges.FUTURE;
-        // Below table level 3, the search examines every lock of a tree but only one earlier waiter, as older releases
-        // do.
-        boolean usesLegacySearch = table.state.level < LockTable.LEVEL_3 && !isFuture;
+        boolean usesLegacySearch = !table.state.rules.deadlockSearchFollowsBlockers() && !isFuture;
         Iterable<Claim> holders = usesLegacySearch ? resource.holders : resource.holdersAround(waiter, isFuture);
         if (holders == null) {
             steps = LockTable.MAX_DEADLOCK_STEPS + 1;

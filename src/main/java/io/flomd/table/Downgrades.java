@@ -81,7 +81,7 @@ record Downgrades(LockTable table) {
         for (int i = 0; i < holders.size(); i++) {
             Claim holder = holders.get(i);
             LockMode mode = requested.get(i).mode();
-            if (table.state.level < LockTable.LEVEL_4) {
+            if (!table.state.rules.hasDowngrades()) {
                 return "the lock table has not reached table level 4";
             } else if (!holder.mode.covers(mode)) {
                 return "mode " + mode + " is not weaker than mode " + holder.mode;

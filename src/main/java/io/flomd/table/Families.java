@@ -161,7 +161,7 @@ final class Families {
     /** Whether the part conflicts with a lock other than its parent, which can only be an upgrade of that parent. */
     private boolean isUpgraded(Claim parent, RequestPart part) {
         Resource resource = parent.attachment.resource;
-        return table.state.level >= LockTable.LEVEL_5
+        return table.state.rules.upgradesConflictWithChildren()
                 && parent.name.type().hasModes()
                 && !resource.fitsWithout(List.of(parent), probe(resource, part));
     }
@@ -173,7 +173,7 @@ final class Families {
 
     /** Returns why a part that its optional parent lease does not cover cannot become an ordinary lock, or null. */
     private @Nullable String whyNotOrdinary(RequestPart part, @Nullable LeaseKey key) {
-        Lease lease = key == null || table.state.level < LockTable.LEVEL_5 ? null : table.leases.find(key);
+        Lease lease = key == null || !table.state.rules.checksOptionalParents() ? null : table.leases.find(key);
         if (key == null || lease == null) {
             return null;
         }
@@ -201,7 +201,7 @@ final class Families {
 
     /** Whether a waiting or running child of the lock belongs to another task and conflicts with the lock's upgrade. */
     boolean hasChildThatBlocks(Claim parent, Claim upgrade) {
-        Family family = table.state.level < LockTable.LEVEL_5 ? null : byParent.get(parent.token);
+        Family family = table.state.rules.upgradesConflictWithChildren() ? byParent.get(parent.token) : null;
         return family != null && Items.any(family.children.values(), child -> child.blocks(upgrade));
     }
 
@@ -384,7 +384,7 @@ final class Families {
             family.children.remove(key(compound, part));
             table.defer(() -> cleanUp(family));
             Resource resource = family.parent.attachment.resource;
-            if (table.state.level >= LockTable.LEVEL_5 && table.context.upgrades.areWaitingFor(resource)) {
+            if (table.state.rules.upgradesConflictWithChildren() && table.context.upgrades.areWaitingFor(resource)) {
                 table.serveLater(resource);
             }
         }

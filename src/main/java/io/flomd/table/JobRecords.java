@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class JobRecords {
     private JobRecords() {}
 
-    static void write(JobHistory job, int level, SnapshotWriter out) {
+    static void write(JobHistory job, TableRules rules, SnapshotWriter out) {
         JobHistory.Calls calls = job.calls();
         out.writeByte(TableSnapshot.JOB);
         out.writeName(job.name());
@@ -22,28 +22,28 @@ final class JobRecords {
         out.writeLong(calls.lastMillis());
         writePeriod(calls.period(), out);
         out.writeLong(calls.overdueMillis());
-        if (level >= LockTable.LEVEL_7) {
+        if (rules.recordsJobDetails()) {
             out.writeBoolean(calls.isStated());
         }
         out.writeInt(job.runs().size());
-        job.runs().forEach(run -> writeRun(run, level, out));
+        job.runs().forEach(run -> writeRun(run, rules, out));
         out.writeInt(job.dropped().size());
         job.dropped().forEach(id -> writeId(id, out));
         out.writeLong(job.successMillis());
     }
 
-    static JobHistory read(int level, SnapshotReader in) {
+    static JobHistory read(TableRules rules, SnapshotReader in) {
         return new JobHistory(
                 in.readName(),
-                readCalls(level, in),
-                readList(in, reader -> readRun(level, reader)),
+                readCalls(rules, in),
+                readList(in, reader -> readRun(rules, reader)),
                 readList(in, JobRecords::readId),
                 in.readLong());
     }
 
-    private static JobHistory.Calls readCalls(int level, SnapshotReader in) {
+    private static JobHistory.Calls readCalls(TableRules rules, SnapshotReader in) {
         JobHistory.Calls calls = new JobHistory.Calls(in.readLong(), in.readLong(), readPeriod(in), in.readLong());
-        return level >= LockTable.LEVEL_7 ? calls.stated(in.readBoolean()) : calls;
+        return rules.recordsJobDetails() ? calls.stated(in.readBoolean()) : calls;
     }
 
     static void writePlaces(Collection<JobWaiters.Place> places, SnapshotWriter out) {
@@ -58,7 +58,7 @@ final class JobRecords {
         table.jobs.waiters.add(lease, in.readName(), readId(in));
     }
 
-    private static void writeRun(JobRun run, int level, SnapshotWriter out) {
+    private static void writeRun(JobRun run, TableRules rules, SnapshotWriter out) {
         writeId(run.id(), out);
         out.writeInt(run.attempt());
         out.writeText(run.holder().name());
@@ -66,7 +66,7 @@ final class JobRecords {
         out.writeLong(run.holder().request());
         out.writeLong(run.holder().caller());
         out.writeLong(run.holder().sinceMicros());
-        if (level >= LockTable.LEVEL_7) {
+        if (rules.recordsJobDetails()) {
             writePeriod(run.origin().period(), out);
             out.writeLong(run.origin().program());
         }
@@ -76,12 +76,12 @@ final class JobRecords {
         out.writeInt(run.status());
     }
 
-    private static JobRun readRun(int level, SnapshotReader in) {
+    private static JobRun readRun(TableRules rules, SnapshotReader in) {
         return new JobRun(
                 readId(in),
                 in.readInt(),
                 new JobRun.Holder(in.readText(), in.readId(), in.readLong(), in.readLong(), in.readLong()),
-                level >= LockTable.LEVEL_7 ? new JobRun.Origin(readPeriod(in), in.readLong()) : JobRun.Origin.UNKNOWN,
+                rules.recordsJobDetails() ? new JobRun.Origin(readPeriod(in), in.readLong()) : JobRun.Origin.UNKNOWN,
                 in.readLong(),
                 in.readLong(),
                 JobRun.Outcome.valueOf(in.readText()),

@@ -165,7 +165,7 @@ public final class Jobs {
         if (job == null || lease == null) {
             return;
         }
-        if (table.state.level >= LockTable.LEVEL_7) {
+        if (table.state.rules.leaseWaitsForSeveralJobs()) {
             waiters.remove(lease.session.id, message.job());
         } else {
             waiters.removeAll(lease.session.id);
@@ -194,7 +194,7 @@ public final class Jobs {
             }
         }
         JobHistory job = (known == null ? JobHistory.empty(message.job(), nowMillis) : known)
-                .calledBy(message, nowMillis, table.state.level >= LockTable.LEVEL_7);
+                .calledBy(message, nowMillis, table.state.rules.recordsJobDetails());
         put(job);
         return job;
     }
@@ -216,7 +216,7 @@ public final class Jobs {
                         message.run(),
                         last == null ? 1 : last.attempt() + 1,
                         holder,
-                        table.state.level >= LockTable.LEVEL_7 ? JobRules.originOf(message) : JobRun.Origin.UNKNOWN,
+                        table.state.rules.recordsJobDetails() ? JobRules.originOf(message) : JobRun.Origin.UNKNOWN,
                         nowMillis,
                         0,
                         Outcome.RUNNING,

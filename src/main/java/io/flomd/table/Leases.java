@@ -148,7 +148,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
      * Remembers why a request was refused or lost its lock. Does nothing if the lease is being closed or is internal.
      */
     void noteEndReason(Lease lease, long number, String reason) {
-        if (table.state.level >= LockTable.LEVEL_4 && byId.get(lease.session.id) == lease) {
+        if (table.state.rules.remembersEndReasons() && byId.get(lease.session.id) == lease) {
             List<Lease.EndReason> reasons = new ArrayList<>(lease.ended.reasons);
             reasons.removeIf(earlier -> earlier.request() == number);
             reasons.add(new Lease.EndReason(number, BoundedText.of(reason)));
@@ -163,7 +163,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     boolean rememberSkipped() {
-        return table.state.level >= LockTable.LEVEL_3;
+        return table.state.rules.remembersSkippedRequests();
     }
 
     boolean hasRoomForSkipped(int ranges) {
@@ -184,7 +184,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     public LockEffect.LeaseReply onOpen(LeaseCommand.Open command) {
         Lease lease = find(command.key());
         if (lease != null) {
-            boolean shortens = command.shortens() && table.state.level >= LockTable.LEVEL_4;
+            boolean shortens = command.shortens() && table.state.rules.canShortenLeases();
             lease.ttlMicros = Math.max(shortens ? 0 : lease.ttlMicros, command.ttlMicros());
             return renewed(lease, LeaseStatus.RENEWED);
         }
@@ -228,7 +228,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         }
         renew(lease);
         Lease.Request known = lease.requests.get(command.number());
-        if (known != null && !isRepeatedBy(known, AcquireHandler.atLevel(command.request(), table.state.level))) {
+        if (known != null
+                && !isRepeatedBy(known, AcquireHandler.withoutUnknownFeatures(command.request(), table.state.rules))) {
             return views.statusOf(known, LeaseStatus.OTHER_REQUEST);
         } else if (known != null) {
             extend(known, command.times());
@@ -287,7 +288,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
 
     @Override
     public LockEffect.LeaseReply onTellJob(LeaseCommand.TellJob command) {
-        if (table.state.level >= LockTable.LEVEL_6) {
+        if (table.state.rules.hasJobs()) {
             table.jobs.apply(command);
         }
         Lease lease = find(command.key());
@@ -324,7 +325,7 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (lease == null) {
             return views.noLease(command.key(), 0);
         }
-        if (table.state.level >= LockTable.LEVEL_5) {
+        if (table.state.rules.hasLeaseAttachments()) {
             lease.connection = new Lease.Connection(Math.max(lease.connection.number(), command.attachment()), false);
         }
         return renewed(lease, LeaseStatus.RENEWED);
@@ -379,7 +380,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     }
 
     private DeadlineQueue.@Nullable Item firstDue() {
-        return mayEndLeases || table.state.level >= LockTable.LEVEL_5 ? deadlines.firstDue(now(), !mayEndLeases) : null;
+        return mayEndLeases || table.state.rules.keepTimesRunDuringOutages()
+                ? deadlines.firstDue(now(), !mayEndLeases)
+                : null;
     }
 
     /** Implements {@link io.flomd.table.model.LockCommand.CountOutage}. */

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Compatibility.</b> During a rolling upgrade, different releases apply the same log. Any change to the effects
  * of a command therefore needs a new {@linkplain #NEWEST_LEVEL table level}, and the old behavior must remain for
- * tables at a lower level.
+ * tables at a lower level. {@link TableRules} names each such difference.
  *
  * <p>This class is not thread-safe. If {@link #apply} throws an exception, the table may be inconsistent and must not
  * be used again.
@@ -74,8 +74,8 @@ public final class LockTable {
 
     /**
      * Maximum number of descendant paths on which one grant is recorded as having overtaken the waiters. The limit
-     * applies from {@link #LEVEL_3} on, and the paths with the earliest waiters are updated first. It bounds the cost
-     * of granting a path that has thousands of descendants with waiters.
+     * applies from table level 3 on, and the paths with the earliest waiters are updated first. It bounds the cost of
+     * granting a path that has thousands of descendants with waiters.
      */
     public static final int MAX_OVERTAKEN_PER_GRANT = 200;
 
@@ -98,35 +98,6 @@ public final class LockTable {
      * can be read but are never changed.
      */
     public static final int FIRST_LEVEL = 1;
-
-    static final int TASKS_LEVEL = 2;
-
-    /**
-     * First table level at which the table remembers the request numbers that a lease has skipped. From this level on,
-     * the table also assumes that a task waits only for its latest request.
-     */
-    public static final int LEVEL_3 = 3;
-
-    /**
-     * First level with {@linkplain io.flomd.table.model.Compound compound} requests, downgrades and inherited
-     * priorities.
-     */
-    public static final int LEVEL_4 = 4;
-
-    /**
-     * First level at which a cluster keeps the locks of a lost node for a grace period, and at which a waiting compound
-     * request leaves its free locks to others.
-     */
-    public static final int LEVEL_5 = 5;
-
-    /** First level at which a keep time can depend on the {@link Delivery} of its grant. */
-    public static final int LEVEL_6 = 6;
-
-    /**
-     * First level at which an attempt of a scheduled job records its period and program, a retry can be delayed, and a
-     * promise records the boot of its client's host.
-     */
-    public static final int LEVEL_7 = 7;
 
     /** Number of turns that a compound request misses before it holds some locks while it waits for the others. */
     public static final int MAX_MISSED_TURNS = 3;
@@ -334,7 +305,11 @@ public final class LockTable {
 
     /** Returns the table level; see {@link #NEWEST_LEVEL}. */
     public int level() {
-        return state.level;
+        return state.rules.level();
+    }
+
+    public TableRules rules() {
+        return state.rules;
     }
 
     /**
@@ -342,7 +317,7 @@ public final class LockTable {
      * the table does not know which tokens were issued since the backup. Does nothing below table level 3.
      */
     public void raiseToken(long token) {
-        if (state.level >= LEVEL_3) {
+        if (state.rules.raisesTokenInEachTerm()) {
             state.nextToken = Math.max(state.nextToken, token);
         }
     }
@@ -483,25 +458,6 @@ public final class LockTable {
     public LockEffect.@Nullable LeaseReply lease(LeaseKey key, long request) {
         Lease.Request found = leases.find(key, request);
         return found == null ? null : leases.views.statusOf(found);
-    }
-
-    /** Returns the outcome of a finished request, or null if it is still active or the lease is not open. */
-    public LockEffect.@Nullable LeaseReply endedRequest(LeaseKey key, long request) {
-        Lease lease = leases.find(key);
-        return lease == null || lease.requests.containsKey(request) || lease.ended.of(request) == null
-                ? null
-                : leases.views.statusOfEnded(lease, request);
-    }
-
-    /**
-     * Returns the wait deadline of a waiting or granted request, in microseconds since the epoch. Returns
-     * {@link Long#MAX_VALUE} if the request has no wait timeout or is finished.
-     */
-    public long waitUntilMicros(LeaseKey key, long request) {
-        Lease.Request found = leases.find(key, request);
-        return found == null || found.times.waitMicros() == 0
-                ? Long.MAX_VALUE
-                : found.sinceMicros() + found.times.waitMicros();
     }
 
     /** Returns the delivery of a request's grant. A finished request has nothing left to deliver. */

@@ -69,7 +69,7 @@ final class PriorityRules {
      * may need the new claim to be granted before it can release the blocking lock.
      */
     static int ofNewClaim(Claim claim, ApplyContext context) {
-        if (context.state.level < LockTable.LEVEL_4) {
+        if (!context.state.rules.inheritsPriorities()) {
             return Level3Priorities.isOfHolder(claim) ? Claim.MAX_INHERITED_PRIORITY : claim.priority();
         }
         List<Claim> own = ownLocks(claim);
@@ -130,7 +130,7 @@ final class PriorityRules {
      */
     static void letHoldersPass(Claim blocked, ApplyContext context) {
         Resource resource = blocked.attachment.resource;
-        if (context.state.level < LockTable.LEVEL_4) {
+        if (!context.state.rules.inheritsPriorities()) {
             Level3Priorities.letHoldersPass(resource, context);
             return;
         }

@@ -30,7 +30,7 @@ final class Promise extends DeadlineQueue.Item {
         this.key = key;
     }
 
-    void write(SnapshotWriter out, int level) {
+    void write(SnapshotWriter out, TableRules rules) {
         out.writeBoolean(key != null);
         if (key != null) {
             out.writeKey(key);
@@ -42,12 +42,12 @@ final class Promise extends DeadlineQueue.Item {
         out.writeBoolean(isAbsent);
         out.writeLong(attempt);
         out.writeBoolean(isBroken);
-        if (level >= LockTable.LEVEL_7) {
+        if (rules.promisesRecordBoots()) {
             out.writeLong(boot);
         }
     }
 
-    static Promise read(SnapshotReader in, Session session, int level) {
+    static Promise read(SnapshotReader in, Session session, TableRules rules) {
         Promise promise = new Promise(session, in.readBoolean() ? in.readKey() : null, in.readLong());
         if (session.promise != null || (promise.key == null) == (session.lease == null)) {
             throw in.damaged("session " + session.id + " cannot have this promise");
@@ -58,7 +58,7 @@ final class Promise extends DeadlineQueue.Item {
         promise.isAbsent = in.readBoolean();
         promise.attempt = in.readLong();
         promise.isBroken = in.readBoolean();
-        promise.boot = level >= LockTable.LEVEL_7 ? in.readLong() : 0;
+        promise.boot = rules.promisesRecordBoots() ? in.readLong() : 0;
         return promise;
     }
 }

@@ -85,7 +85,7 @@ final class Promises {
 
     /** Clients on several hosts can share a lease, and the reboot of one host says nothing about the others. */
     private long commonBoot(@Nullable Promise earlier, long boot) {
-        return table.state.level >= LockTable.LEVEL_7 && (earlier == null || earlier.boot == boot) ? boot : 0;
+        return table.state.rules.promisesRecordBoots() && (earlier == null || earlier.boot == boot) ? boot : 0;
     }
 
     private void makeToLease(Lease lease, long graceMicros, long boot) {

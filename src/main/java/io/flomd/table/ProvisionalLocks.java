@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which locks an incomplete compound request may hold while it waits, from {@link LockTable#LEVEL_5} on.
+ * Decides which locks an incomplete compound request may hold while it waits.
  *
  * <p>At first it holds none, so it blocks nobody. When its turn comes at one lock and another one is busy, it has
  * <i>missed a turn</i> and moves to that lock's queue. After {@link LockTable#MAX_MISSED_TURNS}, or if it has a
@@ -21,8 +21,8 @@ record ProvisionalLocks(LockTable table) {
     /** Maximum number of holders or waiters of one resource that are examined for one part. */
     private static final int MAX_EXAMINED = 64;
 
-    private boolean apply() {
-        return table.state.level >= LockTable.LEVEL_5;
+    private boolean isInForce() {
+        return table.state.rules.waitingCompoundsYieldLocks();
     }
 
     private static boolean insists(CompoundRequest compound) {
@@ -36,7 +36,7 @@ record ProvisionalLocks(LockTable table) {
      */
     @Nullable
     Part nextPart(CompoundRequest compound) {
-        if (apply() && compound.request.mayWait() && !insists(compound)) {
+        if (isInForce() && compound.request.mayWait() && !insists(compound)) {
             for (Part part : compound.parts) {
                 if (!part.isHeld() && !part.isChild() && isBusy(compound, part)) {
                     return part;
@@ -58,7 +58,7 @@ record ProvisionalLocks(LockTable table) {
     /** If the request names a parent lock, releases the provisional locks of waiting requests that block this part. */
     void makeWayFor(CompoundRequest compound, Part part) {
         Resource resource = table.resources.get(part.filedName.resource());
-        if (!apply() || resource == null || !namesParent(compound)) {
+        if (!isInForce() || resource == null || !namesParent(compound)) {
             return;
         }
         for (Claim holder : blockers(probe(resource, compound, part))) {
@@ -75,7 +75,7 @@ record ProvisionalLocks(LockTable table) {
      * @param hadTurn whether the request has waited before
      */
     void onWaiting(CompoundRequest compound, Part awaited, boolean hadTurn) {
-        if (!apply()) {
+        if (!isInForce()) {
             return;
         }
         List<Claim> held = compound.holders();
@@ -119,7 +119,7 @@ record ProvisionalLocks(LockTable table) {
 
     /** Whether the claim is blocked by locks, but by none that a client has received. */
     boolean areOnlyBlockersOf(Claim claim) {
-        List<Claim> blockers = apply() && table.compounds.hasIncomplete() ? blockers(claim) : List.of();
+        List<Claim> blockers = isInForce() && table.compounds.hasIncomplete() ? blockers(claim) : List.of();
         return !blockers.isEmpty() && !Items.any(blockers, holder -> !holder.isProvisional());
     }
 

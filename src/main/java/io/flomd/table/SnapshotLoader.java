@@ -163,11 +163,11 @@ final class SnapshotLoader {
                 readTimes(in, compound.session, compound.number);
             }
             case TableSnapshot.PROMISE ->
-                table.promises.add(Promise.read(in, lastSession(in, "promise"), table.state.level));
+                table.promises.add(Promise.read(in, lastSession(in, "promise"), table.state.rules));
             case TableSnapshot.LEASE_ATTACHMENT -> readLeaseAttachment(in);
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
-            case TableSnapshot.JOB -> table.jobs.put(JobRecords.read(table.state.level, in));
+            case TableSnapshot.JOB -> table.jobs.put(JobRecords.read(table.state.rules, in));
             case TableSnapshot.JOB_WAITER -> JobRecords.readPlace(table, lastSession(in, "waiter"), in);
             case TableSnapshot.END -> readEnd(in);
             default -> throw in.damaged("unknown record kind " + kind);
@@ -252,7 +252,7 @@ final class SnapshotLoader {
 
     private void readLeaseAttachment(SnapshotReader in) {
         Lease lease = lastSession(in, "attachment").lease;
-        if (lease == null || table.state.level < LockTable.LEVEL_5) {
+        if (lease == null || !table.state.rules.hasLeaseAttachments()) {
             throw in.damaged("this attachment follows no lease of table level 5");
         }
         lease.connection = new Lease.Connection(in.readLong(), in.readBoolean());

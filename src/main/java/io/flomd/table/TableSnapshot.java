@@ -178,7 +178,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         TableState state = table.state;
         out.writeText(TITLE);
         out.writeInt(VERSION);
-        out.writeInt(state.level);
+        out.writeInt(state.rules.level());
         out.writeLong(state.settingsVersion);
         out.writeLimits(state.limits);
         out.writeZone(state.zone);
@@ -216,7 +216,7 @@ final class TableSnapshot implements Iterator<byte[]> {
             out.writeByte(FAMILY);
             CompoundRecords.write(families.next(), out);
         } else if (jobs.hasNext()) {
-            JobRecords.write(jobs.next(), table.state.level, out);
+            JobRecords.write(jobs.next(), table.state.rules, out);
         } else if (endedLeases.hasNext()) {
             Map.Entry<LeaseKey, Long> ending = endedLeases.next();
             out.writeByte(ENDED_LEASE);
@@ -262,7 +262,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         }
         if (session.promise != null) {
             out.writeByte(PROMISE);
-            session.promise.write(out, table.state.level);
+            session.promise.write(out, table.state.rules);
         }
         attachments = contents.attachments.apply(session).iterator();
         compounds = session.compounds().iterator();

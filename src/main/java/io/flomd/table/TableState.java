@@ -8,8 +8,7 @@ import java.util.TreeMap;
 
 /** Settings, time and counters of a table. */
 final class TableState {
-    /** See {@link LockTable#NEWEST_LEVEL}. */
-    int level;
+    TableRules rules;
 
     LockLimits limits;
     TableZone zone;
@@ -31,7 +30,7 @@ final class TableState {
     final NavigableMap<Integer, Long> lastOpened = new TreeMap<>();
 
     TableState(int level, LockLimits limits, TableZone zone, long nextToken) {
-        this.level = level;
+        this.rules = new TableRules(level);
         this.limits = limits;
         this.zone = zone;
         this.nextToken = nextToken;

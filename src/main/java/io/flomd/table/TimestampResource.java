@@ -198,7 +198,7 @@ final class TimestampResource extends SlotResource {
 
     private String text(long micros, TableState state) {
         if (micros != lastTextMicros || !state.zone.equals(lastTextZone)) {
-            lastText = format.format(micros, state.zone, state.level < LockTable.LEVEL_3);
+            lastText = format.format(micros, state.zone, !state.rules.padsEpochWithSpaces());
             lastTextMicros = micros;
             lastTextZone = state.zone;
             formatCount++;

@@ -48,9 +48,6 @@ public record LeaseReplyAttributes(
     /** An operator has revoked a lock of the request. */
     public static final String REVOKED = "revoked";
 
-    /** Refused because the cluster does not support compound requests until all its nodes are upgraded. */
-    public static final String UNSUPPORTED = "unsupported";
-
     /** The lease is open, but it has lost locks that a client had acquired and left in the lease before exiting. */
     public static final String LOST = "lost";
 

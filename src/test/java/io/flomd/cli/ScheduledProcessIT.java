@@ -7,7 +7,6 @@ import io.flomd.access.AccessRules;
 import io.flomd.network.Commands;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.JobRun;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;
@@ -43,10 +42,7 @@ class ScheduledProcessIT {
 
     private volatile Runnable onReport = () -> {};
     private final TestServer server = new TestServer(
-            LockTable.NEWEST_LEVEL,
-            LockLimits.INITIAL.with(TableLimit.LEASES, 100),
-            AccessRules.of(List.of()),
-            (command, effects) -> {
+            LockLimits.INITIAL.with(TableLimit.LEASES, 100), AccessRules.of(List.of()), (command, effects) -> {
                 if (command instanceof LeaseCommand.TellJob told
                         && told.message().step().isReport()) {
                     onReport.run();

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.flomd.access.AccessRules;
 import io.flomd.resource.LockMode;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockTable;
 import io.flomd.testing.MostlyWaits;
 import java.time.Duration;
 import java.util.List;
@@ -26,10 +25,7 @@ class ChildLocksTest extends ClientFixture {
 
     ChildLocksTest() {
         super(new TestServer(
-                LockTable.NEWEST_LEVEL,
-                LIMITS,
-                AccessRules.of(List.of("deny what=replace resource=/prod/secret")),
-                (command, effects) -> {}));
+                LIMITS, AccessRules.of(List.of("deny what=replace resource=/prod/secret")), (command, effects) -> {}));
     }
 
     @ParameterizedTest

@@ -8,7 +8,6 @@ import io.flomd.access.AccessRules;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobVerdict;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
@@ -444,8 +443,7 @@ class JobCallTest {
     @Test
     void serverExplainsRefusalAndRecordsNothing() {
         server.close();
-        server = new TestServer(
-                LockTable.NEWEST_LEVEL, LIMITS, AccessRules.of(List.of("deny what=lock")), (command, effects) -> {});
+        server = new TestServer(LIMITS, AccessRules.of(List.of("deny what=lock")), (command, effects) -> {});
         assertThatThrownBy(() -> run(client(0), DAILY))
                 .hasMessageEndingWith("an access rule denies it (flom.access.rules)");
         assertThat(server.applied).noneMatch(LeaseCommand.TellJob.class::isInstance);

@@ -82,7 +82,7 @@ final class ScheduledYear {
         this.plan = plan;
         this.rules = rules;
         table = new LockTable(
-                rules == Rules.OLD_TABLE ? LockTable.LEVEL_6 : LockTable.NEWEST_LEVEL,
+                rules == Rules.OLD_TABLE ? 6 : LockTable.NEWEST_LEVEL,
                 LockLimits.INITIAL.with(TableLimit.LEASES, 100),
                 TableZone.UTC,
                 1);

@@ -30,6 +30,7 @@ public class MemoryLog implements ReplicatedLog {
     private final List<byte[]> earlier;
     private final AtomicInteger proposed = new AtomicInteger();
     private final Semaphore mayApply = new Semaphore(1);
+    private volatile boolean isPaused;
     ReplicatedStateMachine machine;
 
     public MemoryLog() {
@@ -48,10 +49,12 @@ public class MemoryLog implements ReplicatedLog {
 
     /** Stops committing entries until {@link #resume()} is called, as if the other nodes were unreachable. */
     void pause() {
+        isPaused = true;
         mayApply.acquireUninterruptibly();
     }
 
     void resume() {
+        isPaused = false;
         mayApply.release();
     }
 
@@ -101,7 +104,10 @@ public class MemoryLog implements ReplicatedLog {
 
     @Override
     public LogStatus status() {
-        return new LogStatus(LogStatus.Role.LEADER, term, "n1", entries.size(), entries.size(), List.of());
+        // A paused log lists no members, because it stands for a cluster whose other nodes are unreachable.
+        List<LogStatus.Member> members =
+                isPaused ? List.of() : List.of(new LogStatus.Member("n1", "", true, null, null));
+        return new LogStatus(LogStatus.Role.LEADER, term, "n1", entries.size(), entries.size(), members);
     }
 
     /** Returns false, so that a paused log stands for unreachable nodes. */

@@ -1,7 +1,6 @@
 package io.flomd.cluster;
 
 import io.flomd.table.CommandCodec;
-import io.flomd.table.LockTable;
 import io.flomd.table.SnapshotWriter;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LeaseCommand;
@@ -90,7 +89,7 @@ public final class RandomLog {
             EntryOperations.writeRecover(out, term - random.nextInt(2));
         } else {
             long epoch = node.epoch - (oneIn(12) ? 1 : 0);
-            switch (random.nextInt(level >= LockTable.LEVEL_6 ? 12 : 9)) {
+            switch (random.nextInt(level >= 6 ? 12 : 9)) {
                 case 0 -> EntryOperations.writeRenew(out, node.number, epoch, wallMicros);
                 case 1 -> EntryOperations.writeExpireNode(out, node.number, epoch);
                 case 2 -> EntryOperations.writeCloseNode(out, node.number, epoch);
@@ -117,7 +116,7 @@ public final class RandomLog {
             commands.add(new LockCommand.OpenSession(id, 0, CLIENT));
             commands.add(new LockCommand.Acquire(id, 1, 0, request));
         }
-        if (state.locks().level() >= LockTable.LEVEL_6 && oneIn(2)) {
+        if (state.locks().level() >= 6 && oneIn(2)) {
             commands.add(new LockCommand.MakePromise(id, 0, key, seconds(15)));
         }
         return commands;

@@ -7,7 +7,6 @@ import io.flomd.engine.EngineObserver;
 import io.flomd.engine.FatalErrorHandler;
 import io.flomd.engine.SlewingClock;
 import io.flomd.table.LockTable;
-import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.timestamp.TableZone;
 import java.time.Duration;
@@ -27,15 +26,7 @@ public final class SingleNode {
             EngineObserver observer,
             FatalErrorHandler fatalErrors) {
         ClusterSettings settings = settings("n1", Duration.ofSeconds(5), Duration.ofMillis(500), limits, zone, false);
-        ReplicatedEngine engine =
-                start(settings, new MemoryLog(), clock(wall, System::nanoTime), observer, fatalErrors);
-        // Raise the table level here. The leader would never raise it, because the in-memory log lists no members.
-        for (int level = engine.query(LockTable::level) + 1; level <= LockTable.NEWEST_LEVEL; level++) {
-            int next = level;
-            engine.submit(now -> new LockCommand.RaiseLevel(next, now));
-            await().until(() -> engine.query(LockTable::level) >= next);
-        }
-        return engine;
+        return start(settings, new MemoryLog(), clock(wall, System::nanoTime), observer, fatalErrors);
     }
 
     /** Returns settings with consistency checks turned off. */

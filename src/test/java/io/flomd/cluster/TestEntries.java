@@ -60,7 +60,12 @@ final class TestEntries {
     }
 
     static byte[] open(String name, long epoch) {
-        return written(out -> EntryOperations.writeOpenNode(out, name, epoch, PROCESS, 0, LockTable.NEWEST_LEVEL));
+        return open(name, epoch, LockTable.NEWEST_LEVEL);
+    }
+
+    /** @param level the highest table level that the node announces */
+    static byte[] open(String name, long epoch, int level) {
+        return written(out -> EntryOperations.writeOpenNode(out, name, epoch, PROCESS, 0, level));
     }
 
     static byte[] renew(int node, long epoch) {

@@ -87,6 +87,7 @@ class BadConfigurationTest {
                     flom.server.event-loops            | 1025         | auto, or 1 to 1024
                     flom.server.transport              | nio          | epoll or io_uring
                     flom.server.node-id                | 65536        | 0 to 65535
+                    flom.cluster.max-level             | 6            | 7 to 1000000. To upgrade data of a lower table level, follow "From a release before 1.3.0"
                     flom.tls.client-auth               | want         | need, token or none
                     flom.tls.check-peer-id             | maybe        | true or false
                     flom.tls.reload-interval           | 99ms         | 100ms to 1h

@@ -11,15 +11,9 @@ import static io.flomd.testing.Answers.INVALID_OPTION;
 import static io.flomd.testing.Answers.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.engine.EngineDecorator;
-import io.flomd.engine.LockEngine;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
-import io.flomd.table.timestamp.TableZone;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules LK-36x: request options, which FLoM does not have. */
@@ -73,18 +67,6 @@ class OptionRulesTest extends ServerUnderTest {
         assertThat(peer.say(Peer.lease(secret("a361"), "ttl=60000"))).isEqualTo(OK + " opened");
         assertThat(peer.ask("+d361", LEASE_REQUEST + "1 priority=10")).isEqualTo(INVALID_OPTION + " bad-value 1");
         assertThat(peer.ask("+d361", LEASE_REQUEST + "2 priority=9")).isEqualTo(GRANTED + " held 2");
-    }
-
-    @Test
-    @Rule("LK-362")
-    void refusesPriorityOptionWhileClusterUpgradeIsInProgress() {
-        TestServer server = closeAfterTest(new TestServer(Upgraded::new));
-        Peer peer = user(server);
-        assertThat(peer.lock("a362")).isEqualTo(GRANTED);
-        assertThat(send(peer, "+b362", Peer.EX + " priority=1"))
-                .contains("<answer rc=\"-14\" state=\"refused\" reason=\"an upgrade is in progress");
-        assertThat(peer.ask("+b362", Peer.EX + " priority=0")).isEqualTo(GRANTED);
-        assertThat(peer(server).tryLock("a362")).isEqualTo(BUSY);
     }
 
     @Test
@@ -179,19 +161,5 @@ class OptionRulesTest extends ServerUnderTest {
         assertThat(send(peer(), "a366[4]", Peer.EX)).doesNotContain("warning");
         peer.say(Peer.lease(secret("a366"), "ttl=60000"));
         assertThat(send(peer, "a366[5]", LEASE_REQUEST + "4")).contains(" warning=\"'a366[2]' is also in use");
-    }
-
-    /** An engine that reports table level 2, like a cluster in the middle of an upgrade. */
-    private static final class Upgraded extends EngineDecorator {
-        private final LockTable earlier = new LockTable(2, LockLimits.INITIAL, TableZone.UTC, 1);
-
-        Upgraded(LockEngine engine) {
-            super(engine);
-        }
-
-        @Override
-        public <T extends @Nullable Object> T query(Function<LockTable, T> question) {
-            return question.apply(earlier);
-        }
     }
 }

@@ -34,14 +34,14 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
     private final List<String> refused = new ArrayList<>();
     private final List<String> ended = new ArrayList<>();
     private final List<String> reported = new ArrayList<>();
-    private LockEngine engine = engine(LockTable.NEWEST_LEVEL);
+    private LockEngine engine = engine();
     private DeadlockCandidates candidates =
             new DeadlockCandidates(watch, engine, DeadlockDetector.Action.END, this, DeadlockCandidates.MAX_POSSIBLE);
     private long nowNanos;
 
-    private LockEngine engine(int level) {
+    private LockEngine engine() {
         return new StandaloneEngine(
-                new LockTable(level, LockLimits.INITIAL.with(TableLimit.OVERTAKES, 1), TableZone.UTC, 1),
+                new LockTable(LockLimits.INITIAL.with(TableLimit.OVERTAKES, 1), TableZone.UTC, 1),
                 () -> nowNanos / 1_000,
                 new NoTimer(),
                 0,
@@ -94,16 +94,9 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
         throw new IllegalStateException("there is not so much to look at");
     }
 
-    /**
-     * Refusing the shared request resolves both deadlocks. Below table level 3, the table may first refuse the newest
-     * request of one deadlock, so two requests are refused.
-     */
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4})
-    void resolvesTwoDeadlocksThatInvolveTheSameWaitingRequest(int level) {
-        engine = engine(level);
-        candidates = new DeadlockCandidates(
-                watch, engine, DeadlockDetector.Action.END, this, DeadlockCandidates.MAX_POSSIBLE);
+    /** Refusing the shared request resolves both deadlocks. */
+    @Test
+    void resolvesTwoDeadlocksThatInvolveTheSameWaitingRequest() {
         ask("both", "z", LockMode.EX);
         ask("both", "q", LockMode.EX);
         ask("one", "x", LockMode.PR);
@@ -113,8 +106,7 @@ class DeadlockCandidatesTest implements DeadlockDetector.Listener {
         pass(Duration.ofMillis(30));
         ask("one", "z", LockMode.EX);
         pass(SOON);
-        assertThat(refused).contains("both");
-        assertThat(refused).hasSize(level >= LockTable.LEVEL_3 ? 1 : 2);
+        assertThat(refused).containsExactly("both");
     }
 
     @Test

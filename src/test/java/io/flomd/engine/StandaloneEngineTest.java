@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LockTable;
-import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
@@ -199,26 +198,9 @@ class StandaloneEngineTest {
                 .containsExactly(2L);
     }
 
-    @Test
-    void rejectsNewerLockOptionsWhileServerUpgradeIsInProgress() {
-        AcquireRequest plain = request(ResourceName.of("a.b"), LockMode.EX);
-        AcquireRequest urgent = plain.with(new AcquireOptions(1, null, null, null, false));
-        AcquireRequest both = new AcquireRequest(plain.resource(), LockMode.EX, 2, true, true, 0);
-        assertThat(engine.whyUnsupported(urgent)).isNull();
-        engine.close();
-        engine = engine(2, EngineClock.WALL);
-        assertThat(engine.whyUnsupported(plain)).isNull();
-        assertThat(engine.whyUnsupported(urgent)).startsWith("an upgrade is in progress");
-        assertThat(engine.whyUnsupported(both)).startsWith("an upgrade is in progress");
-    }
-
     private StandaloneEngine engine(EngineClock clock) {
-        return engine(LockTable.NEWEST_LEVEL, clock);
-    }
-
-    private StandaloneEngine engine(int level, EngineClock clock) {
         return new StandaloneEngine(
-                new LockTable(level, LockLimits.INITIAL, TableZone.UTC, 1),
+                new LockTable(LockLimits.INITIAL, TableZone.UTC, 1),
                 clock,
                 new DeadlineTimer(clock),
                 NODE,

@@ -153,7 +153,7 @@ class DebianPackagesIT {
     static Stream<Arguments> upgrades() {
         return Stream.of(false, true)
                 .flatMap(cluster -> Stream.of(
-                        Arguments.of(Releases.OF_TABLE_LEVEL_5, LockTable.LEVEL_5, cluster),
+                        Arguments.of(Releases.OF_TABLE_LEVEL_5, 5, cluster),
                         Arguments.of(Releases.LATEST, Releases.LATEST_TABLE_LEVEL, cluster)));
     }
 
@@ -183,7 +183,7 @@ class DebianPackagesIT {
         run("flom -r /after --take=1h && flom -r /kept --keep=1h -- true");
         // With a period of a day, flom would add a warning after 23:00.
         String job = "flom -r /minutely --once-per=minute -- echo ran";
-        if (tableLevel < LockTable.LEVEL_6) {
+        if (tableLevel < 6) {
             assertThat(host.run(job).output()).contains("flom.cluster.max-level");
         } else {
             assertThat(run("flom -r /batch --run-id=first -- echo ran")).isEqualTo("ran");
@@ -191,7 +191,7 @@ class DebianPackagesIT {
 
         followUpgradeStep("--allow-downgrades");
         requireLocksHeldBy("old");
-        if (tableLevel >= LockTable.LEVEL_6) {
+        if (tableLevel >= 6) {
             assertThat(run("flom -r /batch --run-id=first -- echo ran"))
                     .as("the run outlives the rollback")
                     .isEmpty();

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.admin.api.ApiServer;
 import io.flomd.engine.LeaseSecret;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseKey;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -72,16 +71,6 @@ class GrantDeliveryTest {
             case EXPIRY -> expire();
         }
         assertThat(isBusy()).isEqualTo(isKept);
-    }
-
-    @Test
-    void keepsEveryGrantBelowTableLevel6() {
-        server.close();
-        server = new ApiServer(LockTable.LEVEL_5);
-        enqueue("/a");
-        server.askLease(holder, "DELETE", "", "");
-        ask("DELETE", "", "");
-        assertThat(isBusy()).isTrue();
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.admin.api.ApiServer;
 import io.flomd.admin.api.ApiServer.Answer;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
 import java.time.Duration;
@@ -31,10 +30,8 @@ class JobRoutesTest {
         server.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {LockTable.LEVEL_6, LockTable.LEVEL_7})
-    void recordsOneAttemptWhenEveryRequestIsRepeated(int level) {
-        useLevel(level);
+    @Test
+    void recordsOneAttemptWhenEveryRequestIsRepeated() {
         String stated = call + "&period=day&overdueAfter=75h";
         assertThat(state(anna, "check", stated)).isEqualTo("due");
         assertThat(state(anna, "begin", stated)).as("without the lock").isEqualTo("due");
@@ -128,12 +125,8 @@ class JobRoutesTest {
     }
 
     @Test
-    void refusesWrongClockAndLowTableLevel() {
+    void refusesWrongClock() {
         assertThat(text(ask(anna, "check", call + "&elapsed=1h"), "detail")).contains("the caller's clock shows");
-        useLevel(LockTable.LEVEL_5);
-        Answer answer = ask(anna, "check", call);
-        assertThat(answer.status()).isEqualTo(409);
-        assertThat(text(answer, "detail")).contains("table level 6");
     }
 
     @ParameterizedTest
@@ -146,7 +139,7 @@ class JobRoutesTest {
     @Test
     void refusesAndCountsJobBeyondTheLimit() {
         server.close();
-        server = new ApiServer(LockTable.NEWEST_LEVEL, LockLimits.INITIAL.with(TableLimit.TABLE_BYTES, 40_000));
+        server = new ApiServer(LockLimits.INITIAL.with(TableLimit.TABLE_BYTES, 40_000));
         assertThat(state(anna, "check", call)).isEqualTo("due");
         assertThat(ask(anna, "check", call.replace("/job", "/other")).status()).isEqualTo(429);
         assertThat(server.seen).containsOnlyOnce("too many jobs");
@@ -158,11 +151,6 @@ class JobRoutesTest {
         return "resource=/job&call=1&period=" + period + "&began="
                 + began.toString().replace("+", "%2B") + "&elapsed="
                 + Duration.between(began.toInstant(), now).toMillis() + "ms";
-    }
-
-    private void useLevel(int level) {
-        server.close();
-        server = new ApiServer(level);
     }
 
     private void begin() {

@@ -119,21 +119,6 @@ class LockOptionsTest {
         assertThat(put(anna, "resource=/calm&priority=0&reason=tea").status()).isEqualTo(200);
     }
 
-    @Test
-    void refusesLockReasonAndMultiLockRequestsUntilClusterIsUpgraded() {
-        server.leases.isOld = true;
-        try {
-            for (String form : new String[] {"resource=/old&reason=x", "resource=/old&resource=/older"}) {
-                Answer refused = put(anna, form);
-                assertThat(refused.status()).isEqualTo(503);
-                assertThat(refused.body().get("detail").asString()).isEqualTo("an upgrade is in progress");
-            }
-            assertThat(put(anna, "resource=/old").status()).isEqualTo(200);
-        } finally {
-            server.leases.isOld = false;
-        }
-    }
-
     private Answer takeOver(String form) {
         return server.askAsOperator(ben, "PUT", "/locks/1/take-over", "ttl=1m&" + form);
     }

@@ -5,23 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.admin.api.ApiServer;
 import io.flomd.admin.api.ApiServer.Answer;
-import io.flomd.client.FlomClient;
-import io.flomd.client.HeldLock;
-import io.flomd.client.LockRequest;
-import io.flomd.engine.LeaseSecret;
-import io.flomd.engine.LockEngine;
 import io.flomd.resource.LockMode;
-import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.Compound;
-import io.flomd.table.model.LeaseKey;
-import io.flomd.table.model.LockCommand;
-import io.flomd.table.model.LockEffect.LeaseReply;
-import java.io.IOException;
-import java.net.Socket;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -37,12 +23,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** Checks that, in a cluster below table level 4, a request for several locks acquires either all of them or none. */
+/** Checks that an HTTP request for several locks acquires either all of them or none. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
-@Tag("slow")
 class SeveralLocksTest {
-    private final ApiServer server = new ApiServer(LockTable.LEVEL_3);
+    private final ApiServer server = new ApiServer();
     private String anna = "";
     private String ben = "";
 
@@ -120,25 +105,6 @@ class SeveralLocksTest {
     }
 
     @Test
-    void holdsFirstLockWhileWaitingForSecondLock() {
-        put(ben, 1, "resource=/b");
-        assertThat(put(anna, 1, "resource=/b&resource=/a&wait=1h&hold=5s&poll=6s")
-                        .status())
-                .as("the time of the first one does not run out while the second is awaited")
-                .isEqualTo(202);
-        assertThat(isFree("/a")).isFalse();
-        assertThat(server.ask(ApiServer.LOOPBACK, "GET", "/api/v1/resource?name=/b")
-                        .body()
-                        .get("waiters")
-                        .findValuesAsString("request"))
-                .containsExactly("1");
-        CompletableFuture<Answer> waiting =
-                CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&wait=1h&hold=5s"));
-        server.askLease(ben, "DELETE", "/locks/1", "");
-        assertThat(waiting.join().status()).isEqualTo(200);
-    }
-
-    @Test
     void avoidsDeadlockWhenClientsRequestLocksInDifferentOrders() {
         List<CompletableFuture<Answer>> all = IntStream.range(0, 10)
                 .mapToObj(i -> CompletableFuture.supplyAsync(() -> {
@@ -164,107 +130,8 @@ class SeveralLocksTest {
     }
 
     @Test
-    void losesAllLocksOfRequestWhenOperatorRevokesOneOfThem() {
-        String token = put(anna, 1, "resource=/a&resource=/b")
-                .body()
-                .get("locks")
-                .get(0)
-                .get("token")
-                .asString();
-        server.askAsOperator("DELETE", "/api/v1/locks/" + token + "?reason=urgent");
-        assertThat(isFree("/b")).isTrue();
-        assertThat(server.askLease(anna, "PUT", "", "").body().get("lost").toString())
-                .isEqualTo("[{\"number\":1,\"reason\":\"revoked\"}]");
-        assertThat(put(anna, 1, "resource=/a&resource=/b").body().get("reason").asString())
-                .isEqualTo("revoked");
-        assertThat(server.askLease(anna, "DELETE", "/locks/1", "").body().toString())
-                .isEqualTo("{\"state\":\"free\",\"lost\":\"revoked\"}");
-    }
-
-    @Test
-    void holderLosesAllLocksOfRequestWhenOperatorTakesOneByForce() {
-        put(anna, 1, "resource=/a&resource=/b");
-        assertThat(server.askAsOperator(ben, "PUT", "/locks/1/take-over", "ttl=1m&resource=/a&reason=urgent")
-                        .status())
-                .isEqualTo(200);
-        await().until(() -> isFree("/b"));
-    }
-
-    @Test
-    void multiLockRequestFailsWhenItsFirstLockIsRevoked() {
-        put(ben, 1, "resource=/b");
-        CompletableFuture<Answer> waiting =
-                CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&wait=1h"));
-        await().until(() -> waiters() == 1);
-        LockEngine engine = server.server.engine;
-        LeaseKey key = LeaseSecret.keyOf(anna);
-        LeaseReply first = Objects.requireNonNull(engine.query(table -> table.lease(key)))
-                .requests()
-                .get(0);
-        engine.revoke(key.session(), ResourceName.of("/a"), first.request(), "urgent");
-        server.askLease(ben, "DELETE", "/locks/1", "");
-        assertThat(waiting.join().body().get("reason").asString()).isEqualTo("revoked");
-        assertThat(isFree("/b")).isTrue();
-    }
-
-    @Test
-    void serverRetriesRequestForSeveralLocksToResolveDeadlock() throws InterruptedException {
-        put(ben, 1, "resource=/b");
-        try (FlomClient client = server.client()) {
-            HeldLock last = client.acquire(LockRequest.of("/c").ownedByThread());
-            CompletableFuture<Answer> several =
-                    CompletableFuture.supplyAsync(() -> put(anna, 1, "resource=/a&resource=/b&resource=/c&wait=1m"));
-            await().until(() -> waiters() == 1);
-            CompletableFuture<Void> release = CompletableFuture.runAsync(() -> {
-                await().until(() -> waiters() == 2);
-                server.askLease(ben, "DELETE", "/locks/1", "");
-            });
-            client.acquire(LockRequest.of("/a").ownedByThread()).release();
-            release.join();
-            last.release();
-            assertThat(several.join().status()).isEqualTo(200);
-        }
-        assertThat(put(anna, 1, "resource=/a&resource=/b&resource=/c").status()).isEqualTo(200);
-        server.askLease(anna, "DELETE", "/locks/1", "");
-        assertThat(isFree("/a") && isFree("/b") && isFree("/c")).isTrue();
-    }
-
-    @Test
-    void doesNotExtendWaitTimeoutWhenRetryingAfterDeadlock() throws InterruptedException, IOException {
-        String three = "resource=/a&resource=/b&resource=/c&wait=1h";
-        put(ben, 1, "resource=/b");
-        try (FlomClient client = server.client()) {
-            HeldLock last = client.acquire(LockRequest.of("/c").ownedByThread());
-            Socket first = server.beginToAskLease(anna, "PUT", "/locks/1", "ttl=1m&" + three);
-            await().until(() -> waiters() == 1);
-            long begun = System.nanoTime();
-            CompletableFuture<Void> release = CompletableFuture.runAsync(() -> {
-                await().until(() -> waiters() == 2);
-                server.askLease(ben, "DELETE", "/locks/1", "");
-            });
-            HeldLock other = client.acquire(LockRequest.of("/a").ownedByThread());
-            release.join();
-            await("the next attempt").until(() -> waiters() == 1);
-            first.close();
-            await().until(() -> server.leases.open.isEmpty());
-            other.release();
-            await("the release, which has no answer").until(() -> waiters() == 0);
-            long passedMillis = (System.nanoTime() - begun) / 1_000_000;
-            assertThat(put(anna, 1, three + "&poll=0").status()).isEqualTo(202);
-            assertThat(server.askLease(anna, "GET", "", "")
-                            .body()
-                            .get("locks")
-                            .get(2)
-                            .get("endsInMillis")
-                            .asLong())
-                    .isLessThanOrEqualTo(3_600_000 - passedMillis);
-            last.release();
-        }
-    }
-
-    @Test
     void completesPendingRequestWhileServerDrains() {
-        try (ApiServer ending = new ApiServer(LockTable.LEVEL_3)) {
+        try (ApiServer ending = new ApiServer()) {
             String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
             ending.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/a");
             assertThat(ending.askLease(anna, "PUT", "/locks/1", both).status()).isEqualTo(202);
@@ -272,48 +139,6 @@ class SeveralLocksTest {
             ending.leases.drainLeases();
             assertThat(ending.askLease(anna, "PUT", "/locks/1", both).status()).isEqualTo(200);
             ending.askLease(anna, "DELETE", "", "");
-        }
-    }
-
-    @Test
-    void requestKeepsWaitingWhenTableLevelIsRaised() {
-        try (ApiServer upgraded = new ApiServer(LockTable.LEVEL_3)) {
-            String both = "ttl=1m&resource=/a&resource=/b&wait=1h&poll=0";
-            upgraded.askLease(ben, "PUT", "/locks/1", "ttl=1m&resource=/b");
-            assertThat(upgraded.askLease(anna, "PUT", "/locks/1", both).status())
-                    .isEqualTo(202);
-
-            upgraded.server.engine.submit(now -> new LockCommand.RaiseLevel(LockTable.LEVEL_4, now));
-            upgraded.askLease(ben, "DELETE", "/locks/1", "");
-
-            assertThat(upgraded.askLease(anna, "PUT", "/locks/1", both).status())
-                    .isEqualTo(200);
-            assertThat(upgraded.askLease(anna, "GET", "", "").body().get("locks"))
-                    .hasSize(2);
-            upgraded.askLease(anna, "DELETE", "/locks/1", "");
-            assertThat(upgraded.askLease(anna, "PUT", "/locks/1", both).status())
-                    .isEqualTo(410);
-            assertThat(upgraded.askLease(anna, "PUT", "/locks/2", both).status())
-                    .isEqualTo(200);
-        }
-    }
-
-    @Test
-    void refusesChildLockWhileClusterIsBeingUpgraded() {
-        String token = put(anna, 1, "resource=/a").body().get("token").asString();
-
-        Answer child = put(ben, 1, "resource=/a/b&under=" + token);
-
-        assertThat(child.status()).isEqualTo(503);
-        assertThat(child.body().get("detail").asString()).contains("an upgrade is in progress");
-    }
-
-    @Test
-    void acceptsLongSeriesOfSingleLockAndMultiLockRequests() {
-        for (int number = 1; number < 400; number++) {
-            String names = number % 2 == 0 ? "resource=/a&resource=/b" : "resource=/a";
-            assertThat(put(anna, number, names).status()).as("number " + number).isEqualTo(200);
-            server.askLease(anna, "DELETE", "/locks/" + number, "");
         }
     }
 
@@ -348,29 +173,8 @@ class SeveralLocksTest {
         String most = IntStream.range(0, Compound.MAX_PARTS)
                 .mapToObj(i -> "resource=/most" + i)
                 .collect(Collectors.joining("&"));
-        String last = "/locks/" + SeveralLocks.MAX_NUMBER;
-        assertThat(server.askLease(anna, "PUT", last, "ttl=1m&" + most).status())
-                .isEqualTo(200);
-        assertThat(server.askLease(anna, "GET", "", "")
-                        .body()
-                        .get("locks")
-                        .get(15)
-                        .get("number")
-                        .asLong())
-                .isEqualTo(SeveralLocks.MAX_NUMBER);
-        for (long single : new long[] {SeveralLocks.MAX_NUMBER + (1L << 58), Long.MAX_VALUE}) {
-            server.askLease(anna, "PUT", "/locks/" + single, "resource=/single" + single);
-            assertThat(server.askLease(anna, "GET", "", "").body().get("locks").findValuesAsString("number"))
-                    .contains(Long.toString(single));
-            server.askLease(anna, "DELETE", "/locks/" + single, "");
-        }
-        assertThat(server.askLease(anna, "GET", "", "").body().get("locks")).hasSize(Compound.MAX_PARTS);
-        assertThat(put(anna, 1, most + "&resource=/one").body().get("allowed").asString())
+        assertThat(put(anna, 1, most).body().get("locks")).hasSize(Compound.MAX_PARTS);
+        assertThat(put(anna, 2, most + "&resource=/one").body().get("allowed").asString())
                 .isEqualTo("at most 16 values");
-        assertThat(server.askLease(anna, "PUT", "/locks/" + (SeveralLocks.MAX_NUMBER + 1), most)
-                        .body()
-                        .get("parameter")
-                        .asString())
-                .isEqualTo("number");
     }
 }

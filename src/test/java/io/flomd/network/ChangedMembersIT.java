@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.flomd.table.LockTable;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.Seeds;
 import java.nio.file.Path;
@@ -34,9 +33,6 @@ class ChangedMembersIT {
 
     private static final int SEEDS = 3;
     private static final int INCIDENTS = 6;
-
-    /** Lowest value of {@code flom.cluster.max-level}. */
-    private static final int LOWEST_LEVEL = 2;
 
     /**
      * The logger to which gRPC reports every broken connection. This field keeps the logger from being garbage
@@ -72,10 +68,9 @@ class ChangedMembersIT {
     void clusterNeverSplitsDuringRandomFaultsAndMembershipChanges(long seed, @TempDir Path root)
             throws InterruptedException {
         SplittableRandom source = new SplittableRandom(seed);
-        int maxLevel = source.nextInt(4) == 0 ? LOWEST_LEVEL : LockTable.NEWEST_LEVEL;
         CLUSTERS.acquire();
-        try (ClusterOperator operator = new ClusterOperator(root, maxLevel, source.split())) {
-            operator.note("-Dseed=" + seed + ", max-level=" + maxLevel);
+        try (ClusterOperator operator = new ClusterOperator(root, source.split())) {
+            operator.note("-Dseed=" + seed);
             ClusterIncidents incidents = new ClusterIncidents(operator, new Random(source.nextLong()), root);
             incidents.bootstrap();
             for (int i = 0; i < INCIDENTS; i++) {

@@ -20,7 +20,6 @@ final class ClusterHost {
     final String name;
     final Path disk;
     private final SplitNetwork network;
-    private final int maxLevel;
 
     NodeAddress address;
 
@@ -38,12 +37,11 @@ final class ClusterHost {
 
     private volatile @Nullable EngineNode node;
 
-    ClusterHost(String hostName, String name, Path root, SplitNetwork network, int maxLevel) {
+    ClusterHost(String hostName, String name, Path root, SplitNetwork network) {
         this.hostName = hostName;
         this.name = name;
         this.disk = root.resolve(hostName);
         this.network = network;
-        this.maxLevel = maxLevel;
         this.address = freeAddress();
     }
 
@@ -70,7 +68,7 @@ final class ClusterHost {
     String start() {
         try {
             if (node == null) {
-                node = new EngineNode(this, network.identityOf(hostName), maxLevel);
+                node = new EngineNode(this, network.identityOf(hostName));
             }
             return null;
         } catch (IOException e) {

@@ -40,7 +40,6 @@ final class ClusterOperator implements AutoCloseable {
     final Map<String, ClusterHost> members = new TreeMap<>();
 
     private final Path root;
-    private final int maxLevel;
     private final long startNanos = System.nanoTime();
     private final List<String> history = new CopyOnWriteArrayList<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
@@ -51,9 +50,8 @@ final class ClusterOperator implements AutoCloseable {
         void make(ClusterAdmin admin) throws RefusedChangeException;
     }
 
-    ClusterOperator(Path root, int maxLevel, SplittableRandom random) {
+    ClusterOperator(Path root, SplittableRandom random) {
         this.root = root;
-        this.maxLevel = maxLevel;
         this.clients = new CheckingClients(random, () -> hosts, this::fault);
     }
 
@@ -85,7 +83,7 @@ final class ClusterOperator implements AutoCloseable {
      * is not stopped or changed.
      */
     ClusterHost provide(String name) {
-        ClusterHost host = new ClusterHost("h" + ++lastHost, name, root, network, maxLevel);
+        ClusterHost host = new ClusterHost("h" + ++lastHost, name, root, network);
         hosts.add(host);
         members.put(name, host);
         return host;

@@ -54,7 +54,7 @@ final class EngineNode implements AutoCloseable {
      *
      * @throws IOException if the node refuses to start
      */
-    EngineNode(ClusterHost host, NodeIdentity identity, int maxLevel) throws IOException {
+    EngineNode(ClusterHost host, NodeIdentity identity) throws IOException {
         this(
                 new NodeSettings(
                         host.name,
@@ -70,18 +70,12 @@ final class EngineNode implements AutoCloseable {
                 () -> EngineClock.WALL.nowMicros() + host.clockErrorMicros,
                 LEASE,
                 LIMITS,
-                identity,
-                maxLevel);
+                identity);
     }
 
     /** Starts a node that sends ten heartbeats and compares its table once in each period of its node lease. */
     EngineNode(
-            NodeSettings settings,
-            EngineClock wall,
-            Duration lease,
-            LockLimits limits,
-            @Nullable NodeIdentity identity,
-            int maxLevel)
+            NodeSettings settings, EngineClock wall, Duration lease, LockLimits limits, @Nullable NodeIdentity identity)
             throws IOException {
         log = new RatisLog(settings, identity, this::drainClients, this::onFatalError);
         SlewingClock clock = new SlewingClock(wall, System::nanoTime);
@@ -95,7 +89,7 @@ final class EngineNode implements AutoCloseable {
                         limits,
                         TableZone.UTC,
                         false,
-                        maxLevel,
+                        LockTable.NEWEST_LEVEL,
                         lease,
                         RELEASE.name()),
                 log,

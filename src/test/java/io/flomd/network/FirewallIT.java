@@ -8,7 +8,6 @@ import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
-import io.flomd.table.LockTable;
 import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,9 +45,9 @@ class FirewallIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    /** One test goes back to earlier releases, so the table level must stay at that of the oldest. */
+    /** One test goes back to the latest release, so the table level must stay at that of the release. */
     private static final String[] SETTINGS = {
-        "--flom.cluster.max-level=" + LockTable.LEVEL_5, "--flom.admin.operator-token=" + TOKEN
+        "--flom.cluster.max-level=" + Releases.LATEST_TABLE_LEVEL, "--flom.admin.operator-token=" + TOKEN
     };
 
     private ClusterNodes nodes;
@@ -96,11 +96,10 @@ class FirewallIT {
         checkTermStays(term, nodes.others(blocked));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {Releases.OF_TABLE_LEVEL_5, Releases.LATEST})
-    void leaderYieldsToFollowersOfEarlierReleaseOnlyWhenTheyCannotCallIt(String release) {
+    @Test
+    void leaderYieldsToFollowersOfLatestReleaseOnlyWhenTheyCannotCallIt() {
         String leader = nodes.leader();
-        restart(nodes.others(leader), OtherBuilds.earlier(release));
+        restart(nodes.others(leader), OtherBuilds.earlier(Releases.LATEST));
         try {
             restoreLeader(leader);
             assertThat(idleLeader()).as(nodes::describe).isEqualTo(leader);

@@ -4,149 +4,188 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.table.LockTable;
+import io.flomd.table.TableRules;
+import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.util.FileSystemUtils;
 
-/**
- * Tests the upgrade from release 0.2, which has no table levels. Nodes of that release must never share a log with
- * current nodes. Their data must survive when all nodes are stopped and upgraded together.
- */
+/** Tests the upgrade of clusters whose table level is too low for a rolling upgrade. All their nodes must stop. */
 @Tag("system")
 @Tag("release")
 class OneStepUpgradeIT {
-    private static final String WITHOUT_LEVELS = "b0aaaf1";
+    private static final String WITHOUT_MEMBER_IDS = "a51e15c";
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** A long lease, because other tests run in parallel and may stall a node for a while. */
-    private static final String LEASE = "--flom.cluster.node-lease=20s";
-
-    private static final String ADVICE =
-            "This node has not joined and has changed nothing: stop all nodes, then start them all with flomd ";
+    private static final String TOKEN = "operator-token-of-tests";
     private static final String SEQUENCE = "_s_orders[1]";
-    private static final List<String> UNUSED = List.of("simple", "units[5]", "/data/customers/7", "red.green");
+    private static final int FATAL_ERROR_STATUS = 70;
+
+    /** Long timeouts, because other tests run in parallel and may stall a node for a while. */
+    private static final String[] PATIENT = {
+        "--flom.cluster.node-lease=20s", "--flom.cluster.election-timeout=5s", "--flom.admin.operator-token=" + TOKEN
+    };
 
     @TempDir
     private Path root;
 
     private final KnownResources resources = new KnownResources(0);
     private ClusterNodes nodes;
-    private SteadyClients clients;
     private int orders;
 
-    @BeforeEach
-    void startNodes() throws InterruptedException {
-        SystemRequirements.requireNamespaces("ip", "sysctl", "curl");
-        nodes = new ClusterNodes(root, OtherBuilds.earlier(WITHOUT_LEVELS), LEASE);
-        clients = new SteadyClients(nodes, 2, Duration.ofMillis(100));
-        for (String name : UNUSED) {
-            resources.create(nodes.socket("n1"), name);
-        }
-        resources.create(nodes.socket("n1"), SEQUENCE);
-        orders = 1;
-    }
-
     @AfterEach
-    void stopNodes() throws Exception {
-        if (clients != null) {
-            clients.close();
-        }
+    void stopNodes() throws IOException {
         if (nodes != null) {
             nodes.close();
         }
     }
 
     @Test
-    void upgradedNodeDoesNotJoinUntilOtherNodesAreUpgraded() throws Exception {
-        takeOrdersAt(nodes.names());
-        oneAloneStaysAway("n3", List.of("n1", "n2"));
-        nodes.install("n3", OtherBuilds.earlier(WITHOUT_LEVELS), LEASE);
+    void upgradedNodeNamesTheStepAndServesNobodyWhileOldNodesAreRunning() throws InterruptedException {
+        startHeldBelowServedLevel();
+        for (String name : List.of("n1", "n2")) {
+            nodes.stop(name);
+            upgrade(name);
+            await().atMost(LIMIT).until(() -> nodes.log(name).contains("this node does not accept clients"));
+            assertThat(nodes.ask(name, "/actuator/health/readiness"))
+                    .contains("DOWN", "n3 did not allow that level", "stop all nodes, then start them all with flomd");
+            assertThat(askAsLease(name, "other", "/locks/1", "-dttl=1h", "-dresource=/free"))
+                    .contains("not-ready");
+            operate("n3", "PUT", "/leader?node=" + name + "&reason=test");
+            takeOrderAt("n3");
+        }
+        assertThat(nodes.level("n1")).isEqualTo(TableRules.LOWEST_SERVED_LEVEL - 1);
+
+        nodes.stop("n3");
+        upgrade("n3");
+
+        requireWholeData(nodes.names());
+    }
+
+    @Test
+    void upgradeDoesNotWaitForDeadMember() throws InterruptedException {
+        startHeldBelowServedLevel();
+        nodes.kill("n3");
+        List<String> survivors = nodes.others("n3");
+        survivors.forEach(nodes::stop);
+
+        survivors.forEach(this::upgrade);
+
+        requireWholeData(survivors);
+        assertThat(nodes.level("n1")).isEqualTo(TableRules.LOWEST_SERVED_LEVEL);
+        await("a snapshot after the rise").atMost(LIMIT).until(() -> hasSnapshot("n1") && hasSnapshot("n2"));
+        upgrade("n3");
+        requireWholeData(nodes.names());
+        await().atMost(LIMIT).until(() -> nodes.level("n1") == LockTable.NEWEST_LEVEL);
+    }
+
+    @Test
+    void membersWithoutIdsCanBeReplacedAfterUpgrade() throws Exception {
+        start(OtherBuilds.earlier(WITHOUT_MEMBER_IDS), PATIENT);
+        nodes.names().forEach(nodes::kill);
+        nodes.others("n3").forEach(this::upgrade);
+        requireWholeData(nodes.others("n3"));
         nodes.start("n3");
-        nodes.awaitReady("n3");
-        takeOrdersAt(List.of("n3"));
+        assertThat(nodes.awaitEnd("n3")).as(() -> nodes.log("n3")).isEqualTo(FATAL_ERROR_STATUS);
+        assertThat(nodes.log("n3")).contains("start this node with flomd");
+        assertThat(nodes.report("n1")).contains("\"id\":\"n1\"", "\"id\":\"n2\"", "\"id\":\"n3\"");
 
-        clients.close();
-        for (String name : nodes.names()) {
-            assertThat(nodes.stop(name)).as(() -> nodes.log(name)).isZero();
-            nodes.install(name, PackagedService.arguments(), LEASE);
-        }
-        nodes.names().forEach(nodes::start);
-        nodes.names().forEach(nodes::awaitReady);
-        takeOrdersAt(nodes.names());
-        for (String name : UNUSED) {
-            for (String node : nodes.names()) {
-                assertThat(resources.take(nodes.socket(node), name)).as(name).isNotNull();
-            }
-        }
-        for (String node : nodes.names()) {
-            assertThat(nodes.level(node)).isEqualTo(LockTable.NEWEST_LEVEL);
-        }
-        await("the same locks at all nodes").atMost(LIMIT).until(() -> {
-            List<List<String>> locks = nodes.names().stream().map(nodes::locks).toList();
-            return locks.get(0).size() > UNUSED.size()
-                    && locks.stream().distinct().count() == 1;
-        });
+        operate("n1", "PUT", "/leader?node=n1&reason=test");
+        replace("n3");
+        assertThat(nodes.report("n1")).contains("\"id\":\"n2\"", "\"id\":\"n3@");
+        operate("n3", "DELETE", "/members/n2?reason=test");
+        await().atMost(LIMIT).until(() -> nodes.report("n2").contains("removed from the cluster by operator: test"));
+        requireWholeData(nodes.others("n2"));
+
+        nodes.kill("n3");
+        nodes.kill("n1");
+        Files.createFile(nodes.directory("n1").resolve("continue-alone"));
+        nodes.start("n1");
+        nodes.awaitReady("n1");
+        nodes.start("n3");
+        await().atMost(LIMIT).until(() -> nodes.report("n3").contains("by a recovery without this node"));
+        replace("n2");
+        replace("n3");
+        assertThat(askAsLease("n2", "before", "")).contains("lease-over");
+        assertThat(askAsLease("n3", "after", "/locks/1", "-dttl=1h", "-dresource=/leased"))
+                .contains("busy");
+        takeOrderAt("n3");
     }
 
-    /** Checks that the nodes issue consecutive values of one sequence. */
-    private void takeOrdersAt(List<String> names) throws InterruptedException {
+    /** The latest release, held at a table level, writes and announces the same as the release of that level. */
+    private void startHeldBelowServedLevel() throws InterruptedException {
+        String held = "--flom.cluster.max-level=" + (TableRules.LOWEST_SERVED_LEVEL - 1);
+        start(
+                OtherBuilds.earlier(Releases.LATEST),
+                Stream.concat(Stream.of(PATIENT), Stream.of(held)).toArray(String[]::new));
+    }
+
+    private void start(List<String> build, String... settings) throws InterruptedException {
+        SystemRequirements.requireNamespaces("ip", "sysctl", "curl");
+        nodes = new ClusterNodes(root, build, settings);
+        resources.create(nodes.socket("n1"), SEQUENCE);
+        orders = 1;
+        assertThat(askAsLease("n1", "before", "/locks/1", "-dttl=1h", "-dresource=/leased"))
+                .contains("held");
+    }
+
+    private void upgrade(String name) {
+        nodes.install(name, PackagedService.arguments(), PATIENT);
+        nodes.start(name);
+    }
+
+    private void requireWholeData(List<String> names) throws InterruptedException {
         for (String name : names) {
-            orders++;
-            assertThat(resources.take(nodes.socket(name), SEQUENCE)).isEqualTo(Integer.toString(orders));
+            nodes.awaitReady(name);
+            assertThat(askAsLease(name, "before", "/locks/1", "-dresource=/leased"))
+                    .contains("held");
+            assertThat(KnownResources.isBusy(nodes.socket(name), "/leased")).isTrue();
+            takeOrderAt(name);
         }
     }
 
-    private void oneAloneStaysAway(String alone, List<String> others) throws InterruptedException {
-        assertThat(nodes.stop(alone)).as(() -> nodes.log(alone)).isZero();
-        clients.forget(others);
-        Map<String, Integer> disk = files(nodes.directory(alone));
-        nodes.install(alone, PackagedService.arguments(), LEASE);
-        nodes.start(alone);
-        awaitAnswer(alone, "/api/v1/cluster", "\"ready\":false,\"unready\":\"[^\"]*" + ADVICE);
-        awaitAnswer(alone, "/actuator/health/readiness", ADVICE);
-        takeOrdersAt(others);
-        nodes.stop(alone);
-        Map<String, Integer> after = files(nodes.directory(alone));
-        // Every start notes the boot of its host. The earlier release ignores these files, as its return shows.
-        after.keySet().removeAll(Set.of("node.boots", "node.boots-seal"));
-        assertThat(after).isEqualTo(disk);
-        await("locks for all clients of " + others).atMost(LIMIT).until(() -> clients.fewestGrants(others) > 0);
-        assertThat(clients.failures(others)).isEmpty();
+    private void takeOrderAt(String name) throws InterruptedException {
+        orders++;
+        assertThat(resources.take(nodes.socket(name), SEQUENCE)).isEqualTo(Integer.toString(orders));
     }
 
-    private void awaitAnswer(String node, String path, String pattern) {
-        await(path + " to say what to do")
-                .atMost(LIMIT)
-                .until(() ->
-                        Pattern.compile(pattern).matcher(nodes.ask(node, path)).find());
-    }
-
-    /** Returns a checksum for each file below a folder, and 0 for each subfolder. */
-    private static Map<String, Integer> files(Path folder) {
-        Map<String, Integer> files = new TreeMap<>();
-        try (Stream<Path> found = Files.walk(folder)) {
-            for (Path file : found.toList()) {
-                files.put(
-                        folder.relativize(file).toString(),
-                        Files.isDirectory(file) ? 0 : Arrays.hashCode(Files.readAllBytes(file)));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private boolean hasSnapshot(String name) throws IOException {
+        try (Stream<Path> files = Files.walk(nodes.directory(name))) {
+            return files.anyMatch(file -> file.getFileName().toString().startsWith("snapshot."));
         }
-        return files;
+    }
+
+    /** Empties a node's data directory, and asks n1 to add the node again. */
+    private void replace(String name) throws IOException {
+        if (nodes.isRunning(name)) {
+            nodes.stop(name);
+        }
+        FileSystemUtils.deleteRecursively(nodes.directory(name));
+        upgrade(name);
+        await().atMost(LIMIT).until(() -> nodes.report(name).contains("; an administrator "));
+        operate("n1", "PUT", "/members/" + name + "?reason=test&address=" + ClusterNodes.logAddress(name));
+        nodes.awaitReady(name);
+    }
+
+    private void operate(String at, String method, String path) {
+        assertThat(nodes.curl(at, "/api/v1/cluster" + path, "-X", method, "-HAuthorization: Bearer " + TOKEN))
+                .contains("\"members\"");
+    }
+
+    /** Sends a PUT request for the lease with this name. */
+    private String askAsLease(String at, String lease, String path, String... parameters) {
+        List<String> options =
+                new ArrayList<>(List.of("-XPUT", "-HFlom-Lease: 3f0c6c52-7f0a-4a52-9d70-5f5c6a0b-" + lease));
+        options.addAll(List.of(parameters));
+        return nodes.curl(at, "/api/v1/lease" + path, options.toArray(String[]::new));
     }
 }

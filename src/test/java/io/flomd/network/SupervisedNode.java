@@ -87,7 +87,7 @@ final class SupervisedNode {
                 snapshotBytes,
                 new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL));
         try {
-            process = new EngineNode(settings, EngineClock.WALL, NODE_LEASE, LIMITS, null, LockTable.NEWEST_LEVEL);
+            process = new EngineNode(settings, EngineClock.WALL, NODE_LEASE, LIMITS, null);
             healthyNanos = System.nanoTime();
         } catch (IOException e) {
             refusal = e;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.cluster.MemberIds;
 import io.flomd.raft.NodeRecord.State;
+import io.flomd.table.LockTable;
 import io.flomd.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,7 +32,14 @@ class ClusterBootstrapTest {
 
     private static NodeHandshake handshake(NodeRecord record, int listed) {
         return new NodeHandshake(
-                record, 0, new NodeSettings.Release("of the test", 2), members(listed), true, -1, "", Map.of());
+                record,
+                0,
+                new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL),
+                members(listed),
+                true,
+                -1,
+                "",
+                Map.of());
     }
 
     private static NodeRecord member(String id) {

@@ -3,7 +3,6 @@ package io.flomd.raft;
 import static io.flomd.raft.LeaderProgress.SAMPLE_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.flomd.table.LockTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +18,7 @@ class IncomingCallsTest {
 
     @BeforeEach
     void meetMembers() {
-        FOUR.forEach(member -> calls.onAnswer(member, LockTable.LEVEL_5));
+        FOUR.forEach(calls::onAnswer);
     }
 
     /** Samples n1 for 20 minutes, and returns the seconds at which it resigns. Every second call is lost. */
@@ -65,11 +64,5 @@ class IncomingCallsTest {
     void ignoresSilenceBeforeItsElectionAndCallsOfStrangers() {
         assertThat(resignations(THREE, List.of())).isEmpty();
         assertThat(resignations(THREE, BOTH, "n4", "n5")).startsWith(6L);
-    }
-
-    @Test
-    void ignoresSilenceOfReleaseThatSendsNoRegularHandshakes() {
-        calls.onAnswer("n2", LockTable.LEVEL_5 - 1);
-        assertThat(resignations(THREE, BOTH)).isEmpty();
     }
 }

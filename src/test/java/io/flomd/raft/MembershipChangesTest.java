@@ -9,7 +9,6 @@ import io.flomd.cluster.RefusedChangeException;
 import io.flomd.testing.MostlyWaits;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -129,35 +128,6 @@ class MembershipChangesTest {
             nodes.commit("after");
             nodes.log(nodes.leader()).remove(nodes.follower(), "a test");
             assertThat(nodes.log(nodes.leader()).status().members()).hasSize(2);
-        }
-    }
-
-    /**
-     * A node of an earlier release uses its name as its member id. A previous member with the same name may already
-     * have used that id.
-     */
-    @Test
-    void refusesToAddNewNodeThatRunsEarlierRelease() throws Exception {
-        try (StubNode earlier = new StubNode(0, other -> StubNode.earlierHandshake("n3", "NEW", ""));
-                TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
-            assertThatThrownBy(() -> nodes.log(nodes.leader()).add("n3", earlier.address()))
-                    .hasMessageEndingWith(
-                            "has no member ID of its own; start it with flomd of the test and an empty data directory");
-            assertThat(nodes.drainRequests).isEmpty();
-        }
-    }
-
-    @Test
-    void newNodeRefusesToJoinClusterWhoseLeaderRunsOlderVersion() throws Exception {
-        NodeHandshake leader = StubNode.earlierHandshake("n1", "MEMBER", new UUID(1, 2).toString());
-        try (TestNodes nodes = new TestNodes(root, 3, null);
-                NodeLinks links = new NodeLinks(null)) {
-            nodes.start("n2");
-            assertThatThrownBy(() -> links.to(nodes.address("n2"))
-                            .call(NodeMessages.JOIN, leader.bytes(), Duration.ofMinutes(1)))
-                    .hasMessageContaining("n1 is the leader and runs flomd a51e15c, which cannot add a node running"
-                            + " flomd of the test");
-            assertThat(nodes.log("n2").disk().cluster()).isNull();
         }
     }
 

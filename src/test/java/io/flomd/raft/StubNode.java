@@ -1,6 +1,7 @@
 package io.flomd.raft;
 
 import io.flomd.raft.tls.NodeIdentity;
+import io.flomd.table.LockTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -54,7 +55,14 @@ final class StubNode implements AutoCloseable {
     static NodeHandshake handshake(NodeRecord record) {
         NodeAddress own = new NodeAddress(record.node(), "127.0.0.1:1");
         return new NodeHandshake(
-                record, 0, new NodeSettings.Release("of the test", 2), List.of(own), true, -1, "", Map.of());
+                record,
+                0,
+                new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL),
+                List.of(own),
+                true,
+                -1,
+                "",
+                Map.of());
     }
 
     /** Returns a handshake in the format of release 0.4 (a51e15c), with n1 as the only listed member. */

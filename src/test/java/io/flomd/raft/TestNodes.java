@@ -8,6 +8,7 @@ import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.RefusedChangeException;
 import io.flomd.raft.tls.NodeIdentity;
 import io.flomd.raft.tls.SharedSecret;
+import io.flomd.table.LockTable;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.TcpRelay;
 import java.io.IOException;
@@ -33,7 +34,7 @@ import org.springframework.util.FileSystemUtils;
 /** Nodes of one cluster in this process, each with a {@link RecordingStateMachine}. */
 public final class TestNodes implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 120;
-    private static final NodeSettings.Release RELEASE = new NodeSettings.Release("of the test", 2);
+    private static final NodeSettings.Release RELEASE = new NodeSettings.Release("of the test", LockTable.NEWEST_LEVEL);
     /** The election timeout, which is long enough for a busy machine. */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 

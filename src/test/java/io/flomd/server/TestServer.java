@@ -98,22 +98,12 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
             ZoneId zone,
             EngineObserver observer,
             UnaryOperator<LockEngine> decorator) {
-        this(
-                LockTable.NEWEST_LEVEL,
-                settings,
-                clock,
-                limits,
-                zone,
-                observer,
-                decorator,
-                AccessRules.of(List.of()),
-                RequestTraces.NONE);
+        this(settings, clock, limits, zone, observer, decorator, AccessRules.of(List.of()), RequestTraces.NONE);
     }
 
     /** @param traces tracer that receives all requests and commands */
     public TestServer(LockTraces traces) {
         this(
-                LockTable.NEWEST_LEVEL,
                 settings("127.0.0.1"),
                 EngineClock.WALL,
                 LockLimits.INITIAL.with(TableLimit.LEASES, 100),
@@ -127,7 +117,6 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
     /** @param access access rules; a final built-in rule lets loopback clients shut the server down */
     public TestServer(ServerSettings settings, AccessRules access) {
         this(
-                LockTable.NEWEST_LEVEL,
                 settings,
                 EngineClock.WALL,
                 LockLimits.INITIAL,
@@ -138,18 +127,13 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
                 RequestTraces.NONE);
     }
 
-    /**
-     * Creates a server whose table has this table level, as in a cluster during an upgrade.
-     *
-     * @param access access rules; a final built-in rule lets loopback clients shut the server down
-     */
-    public TestServer(int level, LockLimits limits, AccessRules access, EngineObserver observer) {
-        this(level, EngineClock.WALL, limits, access, observer);
+    /** @param access access rules; a final built-in rule lets loopback clients shut the server down */
+    public TestServer(LockLimits limits, AccessRules access, EngineObserver observer) {
+        this(EngineClock.WALL, limits, access, observer);
     }
 
-    public TestServer(int level, EngineClock clock, LockLimits limits, AccessRules access, EngineObserver observer) {
+    public TestServer(EngineClock clock, LockLimits limits, AccessRules access, EngineObserver observer) {
         this(
-                level,
                 settings("127.0.0.1"),
                 clock,
                 limits,
@@ -161,7 +145,6 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
     }
 
     private TestServer(
-            int level,
             ServerSettings settings,
             EngineClock clock,
             LockLimits limits,
@@ -175,10 +158,10 @@ public final class TestServer implements AutoCloseable, FatalErrorHandler {
             watch.onApplied(command, effects);
             applied.add(command);
         };
-        engine = Boolean.getBoolean("replicated") && level == LockTable.NEWEST_LEVEL
+        engine = Boolean.getBoolean("replicated")
                 ? SingleNode.start(limits, ZoneTables.of(zone), clock, everything, this)
                 : new StandaloneEngine(
-                        new LockTable(level, limits, ZoneTables.of(zone), StandaloneEngine.firstToken(clock)),
+                        new LockTable(limits, ZoneTables.of(zone), StandaloneEngine.firstToken(clock)),
                         clock,
                         new DeadlineTimer(clock),
                         0,

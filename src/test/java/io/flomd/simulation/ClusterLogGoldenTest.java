@@ -32,7 +32,7 @@ class ClusterLogGoldenTest {
     }
 
     static IntStream levels() {
-        return IntStream.rangeClosed(LockTable.LEVEL_5, LockTable.NEWEST_LEVEL);
+        return IntStream.rangeClosed(5, LockTable.NEWEST_LEVEL);
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.flomd.simulation;
 import io.flomd.cluster.TableReplica;
 import io.flomd.raft.SimulatedClockCheck;
 import io.flomd.table.LockTable;
+import io.flomd.table.TableRules;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
 import io.flomd.testing.Occurrences;
@@ -261,11 +262,11 @@ final class ClusterSimulation implements Servers, LogWitness {
     }
 
     /**
-     * Simulates an upgrade: nodes start as an earlier release that does not support the newest table level, and later
-     * restart as the current release.
+     * Simulates an upgrade: nodes start as an earlier release, and later restart as the current one. The earlier
+     * release has the previous table level if that serves clients.
      */
     ClusterSimulation upgrade() {
-        int oldLevel = random.nextInt(LockTable.LEVEL_3, LockTable.NEWEST_LEVEL);
+        int oldLevel = Math.max(TableRules.LOWEST_SERVED_LEVEL, LockTable.NEWEST_LEVEL - 1);
         for (int node = 0; node < nodes.length; node++) {
             nodes[node].kill();
             logs[node].close();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.simulation.ClientConversation.Outcome;
 import io.flomd.simulation.ClusterSimulation.Event;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LockLimits;
 import io.flomd.testing.Occurrences;
 import io.flomd.testing.Seeds;
@@ -32,7 +31,7 @@ class QuiescenceTest {
 
     @Test
     void writesFewLogEntriesAndStaysReadyWhenIdle() {
-        start(LockTable.NEWEST_LEVEL);
+        start();
         long before = cluster.entries();
         assertThat(nodes).allMatch(ClusterNode::isQuiescent);
 
@@ -41,21 +40,10 @@ class QuiescenceTest {
         assertThat(cluster.entries() - before).isBetween(4L, 30L);
     }
 
-    @Test
-    void idleClusterKeepsWritingHeartbeatsAtOlderTableLevel() {
-        start(3);
-        long before = cluster.entries();
-        assertThat(nodes).noneMatch(ClusterNode::isQuiescent);
-
-        assertThat(cluster.holdsFor(Duration.ofMinutes(1), this::areAllReady)).isTrue();
-
-        assertThat(cluster.entries() - before).isGreaterThan(100);
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void reportsNodeAsNotReadyUntilPartitionHeals(int victim) {
-        start(LockTable.NEWEST_LEVEL);
+        start();
         ClusterNode other = nodes[(victim + 1) % NODES];
         for (int node = 0; node < NODES; node++) {
             links.cut(victim, node);
@@ -94,7 +82,8 @@ class QuiescenceTest {
 
     @Test
     void clientsNeverRelyOnLostLockWhenIdleClusterUsesRandomFeatures() {
-        Seeds.checkEach(48, random -> withRandomFeatures(random).run(seen));
+        // Only one seed in seven strikes a quiescent node, and the usual build runs a quarter of the seeds.
+        Seeds.checkEach(160, random -> withRandomFeatures(random).run(seen));
 
         seen.require(Outcome.GRANTED_AT_ONCE, Event.FAULT_OF_QUIESCENT_NODE, Event.LOCK_OF_LEASE);
     }
@@ -107,8 +96,7 @@ class QuiescenceTest {
         return simulation;
     }
 
-    private void start(int maxLevel) {
-        Arrays.stream(nodes).forEach(node -> node.maxLevel = maxLevel);
+    private void start() {
         cluster.start();
         cluster.runFor(UNTIL_QUIESCENT);
     }

@@ -280,13 +280,12 @@ class AcquireOptionsTest {
      */
     @Test
     void ignoresNewAcquireOptionsUntilAllNodesSupportThem() {
-        LockTable old = new LockTable(LockTable.TASKS_LEVEL, LockLimits.INITIAL, TableZone.UTC, 1);
+        LockTable old = new LockTable(2, LockLimits.INITIAL, TableZone.UTC, 1);
         SessionId session = new SessionId(0, 1);
         AcquireRequest request = new AcquireRequest(ResourceName.of("r.g.b"), LockMode.EX, 2, true, true, 0)
                 .with(new AcquireOptions(1, "group", "g", "reason", true));
         old.apply(new LockCommand.OpenSession(session, 0, client(1)));
         old.apply(new LockCommand.Acquire(session, 1, 0, request));
-        assertThat(request.needsLevel3()).isTrue();
         assertThat(WholeTable.view(old).resources().get(0).holders())
                 .singleElement()
                 .satisfies(holder -> {

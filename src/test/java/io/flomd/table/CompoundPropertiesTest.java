@@ -44,10 +44,10 @@ class CompoundPropertiesTest {
     void keepsTableConsistentWhenTableLevelIsRaisedDuringRandomWorkload() {
         Seeds.check(TRACES / 3, CompoundTraces::withDeadlocks, trace -> {
             List<LockCommand> steps = new ArrayList<>(trace.steps());
-            steps.add(steps.size() / 2, new LockCommand.RaiseLevel(LockTable.LEVEL_4, 0));
-            LockTable table = new LockTable(LockTable.LEVEL_3, trace.limits(), TableZone.UTC, trace.firstToken());
+            steps.add(steps.size() / 2, new LockCommand.RaiseLevel(4, 0));
+            LockTable table = new LockTable(3, trace.limits(), TableZone.UTC, trace.firstToken());
             checkWithReplica(new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps), table);
-            seen.noteIf(table.level() == LockTable.LEVEL_4, "an upgrade");
+            seen.noteIf(table.level() == 4, "an upgrade");
         });
         seen.require("an upgrade");
     }

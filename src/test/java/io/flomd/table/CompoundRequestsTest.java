@@ -61,8 +61,7 @@ class CompoundRequestsTest {
 
     @Test
     void refusesMultiLockRequestBeforeClusterIsUpgraded() {
-        assertThat(new Clients(LockTable.LEVEL_3).connect(Wish.of("a", "b")).state())
-                .isEqualTo("refused IMPOSSIBLE");
+        assertThat(new Clients(3).connect(Wish.of("a", "b")).state()).isEqualTo("refused IMPOSSIBLE");
     }
 
     @Test

@@ -27,7 +27,7 @@ class FencingTokenTest {
     /** Nodes of older releases do not raise the token, and all replicas must issue the same tokens. */
     @Test
     void doesNotRaiseFencingTokenCounterWhileClusterMayHaveOlderNodes() {
-        Clients clients = new Clients(LockTable.LEVEL_3 - 1);
+        Clients clients = new Clients(2);
         clients.table().raiseToken(1_000);
 
         assertThat(clients.connect(Wish.of("a")).token()).isEqualTo(1);

@@ -156,19 +156,18 @@ class GoldenTraceTest {
 
     private static List<LockCommand> generate(int level, int index) {
         Random random = new Random((100L * level + index) * 0x9E3779B97F4A7C15L);
-        if (level < LockTable.LEVEL_3) {
+        if (level < 3) {
             return commandsOf(level == LockTable.FIRST_LEVEL ? Traces.mixed(random) : LeaseTraces.mixed(random));
-        } else if (level < LockTable.LEVEL_5) {
-            return commandsOf(
-                    level == LockTable.LEVEL_3 ? CompoundTraces.plain(random) : CompoundTraces.withDeadlocks(random));
+        } else if (level < 5) {
+            return commandsOf(level == 3 ? CompoundTraces.plain(random) : CompoundTraces.withDeadlocks(random));
         } else if (index % 4 == 0) {
             return RestartTraces.generate(random, level);
-        } else if (index % 4 == 1 && level >= LockTable.LEVEL_6) {
+        } else if (index % 4 == 1 && level >= 6) {
             return JobTraces.generate(random, level);
         }
         Trace trace = LeaseTraces.withCrashes(
                 index % 8 == 2 ? LeaseTraces.withRecoveries(random) : CompoundTraces.withDeadlocks(random), random);
-        return commandsOf(level >= LockTable.LEVEL_6 ? LeaseTraces.withDeliveries(trace, random) : trace);
+        return commandsOf(level >= 6 ? LeaseTraces.withDeliveries(trace, random) : trace);
     }
 
     private static List<LockCommand> commandsOf(Trace trace) {

@@ -53,7 +53,7 @@ final class JobTraces {
         final @Nullable JobPeriod period = oneIn(12) ? null : new JobPeriod(oneIn(8) ? 1_440 : 60, 0);
         final RunId run = period == null ? RunId.named("r" + random.nextInt(2)) : someRun(period);
         final int retries = random.nextInt(3);
-        final long overdueMillis = random.nextInt(3) * (table.level() < LockTable.LEVEL_7 ? 60L : 90L) * MINUTE_MILLIS;
+        final long overdueMillis = random.nextInt(3) * (table.level() < 7 ? 60L : 90L) * MINUTE_MILLIS;
         final long keepMicros = oneIn(8) ? 3 * SECOND_MICROS : 0;
         final JobMessage.Details details = someDetails();
         int stage;
@@ -141,7 +141,7 @@ final class JobTraces {
     static List<LockCommand> generate(Random random, int level) {
         JobTraces trace = new JobTraces(random, level);
         trace.add(new LockCommand.Configure(1, 0, LIMITS, TableZone.UTC));
-        if (level >= LockTable.LEVEL_7) {
+        if (level >= 7) {
             trace.shareOneName();
         }
         trace.callJobs();
@@ -223,7 +223,7 @@ final class JobTraces {
     }
 
     private JobMessage.Details someDetails() {
-        return table.level() < LockTable.LEVEL_7 || oneIn(4)
+        return table.level() < 7 || oneIn(4)
                 ? JobMessage.Details.NONE
                 : new JobMessage.Details(
                         random.nextInt(3), wallMillis, oneIn(3) ? 20 * MINUTE_MILLIS + random.nextInt(2) : 0, oneIn(8));

@@ -327,9 +327,9 @@ class JobsTest {
 
     @Test
     void successFromTableLevel6MatchesEveryProgramAndPeriod() {
-        table = new LockTable(LockTable.LEVEL_6, LIMITS, TableZone.UTC, 1);
+        table = new LockTable(6, LIMITS, TableZone.UTC, 1);
         new Caller("a").run(Step.END, 0);
-        apply(new LockCommand.RaiseLevel(LockTable.LEVEL_7, 0));
+        apply(new LockCommand.RaiseLevel(7, 0));
         now += 120 * MINUTE;
         assertThat(new Caller("b").oncePer("day@04:00", 2).answer())
                 .extracting(JobAnswer::verdict, JobAnswer::warning)
@@ -411,7 +411,7 @@ class JobsTest {
 
     @Test
     void recordsNothingBelowTableLevel6() {
-        table = new LockTable(LockTable.LEVEL_5, LIMITS, TableZone.UTC, 1);
+        table = new LockTable(5, LIMITS, TableZone.UTC, 1);
         new Caller("a").begin(LockMode.EX);
         assertThat(job()).isNull();
     }

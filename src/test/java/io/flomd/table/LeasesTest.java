@@ -190,7 +190,7 @@ class LeasesTest {
         assertThat(status(risen, 9)).isEqualTo(LeaseStatus.FORGOTTEN);
         LockTable restored = WholeTable.restore(WholeTable.snapshot(risen));
         for (LockTable each : List.of(risen, restored)) {
-            each.apply(new LockCommand.RaiseLevel(LockTable.LEVEL_3, 0));
+            each.apply(new LockCommand.RaiseLevel(3, 0));
             assertThat(status(each, 9)).isEqualTo(LeaseStatus.FORGOTTEN);
             for (int number = 200; number < 200 + 2 * EndedRequests.REMEMBERED; number++) {
                 each.apply(new LeaseCommand.Release(ANNA, number, 0, false));

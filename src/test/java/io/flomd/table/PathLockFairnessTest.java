@@ -43,7 +43,7 @@ class PathLockFairnessTest {
 
     @Test
     void letsNoRequestOvertakeAWaiterUntilClusterIsUpgraded() {
-        LockTable table = crowd(LockTable.LEVEL_3 - 1);
+        LockTable table = crowd(2);
         assertThat(isGranted(table, "/a/" + (LIMIT - 1))).isFalse();
         assertThat(isGranted(table, "/a/" + LIMIT)).isFalse();
     }

@@ -97,11 +97,7 @@ final class RestartTraces {
         } else if (hasLevel6() && oneIn(4)) {
             LeaseKey secret = key == null || oneIn(10) ? new LeaseKey(random.nextInt(12), 2) : key;
             add(new LockCommand.MakePromise(
-                    session.id,
-                    nowMicros,
-                    secret,
-                    seconds(table.level() >= LockTable.LEVEL_7 && oneIn(3) ? 90 : 15),
-                    boot()));
+                    session.id, nowMicros, secret, seconds(table.level() >= 7 && oneIn(3) ? 90 : 15), boot()));
         } else if (key == null) {
             actAsConnection(session.id, session.lastNumber + 1);
         } else if (hasLevel6() && oneIn(8)) {
@@ -228,11 +224,11 @@ final class RestartTraces {
     }
 
     private long boot() {
-        return table.level() >= LockTable.LEVEL_7 ? random.nextInt(3) : 0;
+        return table.level() >= 7 ? random.nextInt(3) : 0;
     }
 
     private boolean hasLevel6() {
-        return table.level() >= LockTable.LEVEL_6;
+        return table.level() >= 6;
     }
 
     /** Returns the number, or sometimes one of its neighbours. */

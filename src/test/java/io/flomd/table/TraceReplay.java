@@ -78,7 +78,7 @@ public final class TraceReplay {
             for (LockEffect effect : table.apply(command)) {
                 add(decisions, HOLDER.matcher(EffectText.recorded(effect)).replaceFirst("]"));
             }
-            if (level >= LockTable.LEVEL_6 && command instanceof LeaseCommand.TellJob told) {
+            if (level >= 6 && command instanceof LeaseCommand.TellJob told) {
                 add(
                         decisions,
                         table.jobs()
@@ -86,7 +86,7 @@ public final class TraceReplay {
                                 .verdict()
                                 .word());
             }
-            if (level >= LockTable.LEVEL_5) {
+            if (level >= 5) {
                 states.update(WholeTable.snapshot(table));
                 add(states, Long.toString(table.bytes()));
             }

@@ -125,17 +125,8 @@ record AuditLog(
     }
 
     private TakeOver takeOverFrom(List<Claim> holders, Caller operator, String reason) {
-        return new TakeOver() {
-            @Override
-            public List<LockView.Holder> holders() {
-                return holders.stream().map(Claim::lock).toList();
-            }
-
-            @Override
-            public void expect(SessionId lease, long request) {
+        return (lease, request) ->
                 logRevocations(lease, request, holders, operator, reason + " (taken over by session " + lease + ")");
-            }
-        };
     }
 
     private static Stream<Claim> claims(LockPage page) {

@@ -6,7 +6,7 @@ import io.flomd.engine.HoldEnd;
 import io.flomd.journal.JournalEvent;
 import io.flomd.journal.LockStats;
 import io.flomd.journal.Span;
-import io.flomd.leaseapi.ClientRequest;
+import io.flomd.leaseapi.StoredParts;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
@@ -83,7 +83,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
         return new ApiModel.Holder(
                 Long.toString(lock.token()),
                 lock.session().toString(),
-                ClientRequest.numberOf(lock.request()),
+                StoredParts.clientNumber(lock.request()),
                 lock.name().text(),
                 lock.mode().name(),
                 quantity(lock.quantity()),
@@ -151,7 +151,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
         AcquireOptions options = lock.options();
         return new ApiModel.Waiter(
                 lock.session().toString(),
-                ClientRequest.numberOf(lock.request()),
+                StoredParts.clientNumber(lock.request()),
                 lock.name().text(),
                 lock.mode().name(),
                 quantity(lock.quantity()),

@@ -5,7 +5,6 @@ import io.flomd.admin.api.OverviewCache.Overview;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.TablePages;
-import io.flomd.leaseapi.ClientRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.TableExcerpt;
 import io.flomd.table.model.AcquireOptions;
@@ -168,7 +167,6 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         ProblemType.NO_SUCH_LOCK, "token", released.token(), "the lock has already been released");
             }
             audit.released(caller, found, reason);
-            ClientRequest.completeRevocation(engine, holder, signedReason);
             return new ApiModel.ReleasedGrant(released, granted(effects));
         });
     }

@@ -1,7 +1,6 @@
 package io.flomd.admin.api;
 
 import io.flomd.admin.Claim;
-import io.flomd.leaseapi.ClientRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LockTable;
 import io.flomd.table.TableExcerpt;
@@ -48,17 +47,11 @@ record ReleasePreview(
      * Copies the part of the table that the revocation can affect. Returns null if that exceeds {@link #MAX_COPIED}.
      */
     static @Nullable TableExcerpt copy(LockTable table, LockView.Holder lock) {
-        boolean mayAffectSession = isConnection(lock.session()) || isOneOfSeveral(lock);
-        return TableExcerpt.of(table, lock.session(), lock.name(), mayAffectSession, MAX_COPIED);
+        return TableExcerpt.of(table, lock.session(), lock.name(), isConnection(lock.session()), MAX_COPIED);
     }
 
     private static boolean isConnection(SessionId session) {
         return !session.isLease() && !session.isKept() && !session.isAbsent();
-    }
-
-    /** Whether the lock belongs to a {@link ClientRequest} that is several requests in the lock table. */
-    private static boolean isOneOfSeveral(LockView.Holder lock) {
-        return lock.session().isLease() && ClientRequest.numberOf(lock.request()) != lock.request();
     }
 
     /**
@@ -81,8 +74,6 @@ record ReleasePreview(
                         && isConnection(lock.session()));
         if (disconnects) {
             table.apply(excerpt.closing(nowMicros));
-        } else if (isOneOfSeveral(lock)) {
-            revokeOthers(table, before, lock, nowMicros);
         }
         // The table grants only a limited number of locks per command, so send Tick commands until it has worked
         // through the queue. Each tick grants at least one waiter.
@@ -94,18 +85,6 @@ record ReleasePreview(
 
     private static List<LockEffect> revoke(LockTable table, LockView.Holder lock, long nowMicros) {
         return table.apply(new LockCommand.RevokeLock(lock.session(), lock.name(), lock.request(), nowMicros, ""));
-    }
-
-    private static void revokeOthers(LockTable table, Contents before, LockView.Holder lost, long nowMicros) {
-        List<Claim> claims = new ArrayList<>(before.waiters);
-        claims.addAll(before.holders);
-        for (Claim claim : claims) {
-            LockView.Holder other = claim.lock();
-            if (other.session().equals(lost.session())
-                    && ClientRequest.numberOf(other.request()) == ClientRequest.numberOf(lost.request())) {
-                revoke(table, other, nowMicros);
-            }
-        }
     }
 
     private static ReleasePreview compare(Contents before, Contents after, LockView.Holder lock, boolean disconnects) {

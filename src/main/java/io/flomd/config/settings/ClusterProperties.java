@@ -76,7 +76,12 @@ public record ClusterProperties(
         @DefaultValue("10s") @DurationMin(seconds = 1) @DurationMax(days = 7)
         Duration maxClockDifference,
 
-        @DefaultValue("auto") @Range(min = 2, max = 1_000_000)
+        @DefaultValue("auto")
+        @Range(
+                min = 7,
+                max = 1_000_000,
+                message =
+                        "To upgrade data of a lower table level, follow \"From a release before 1.3.0\" in upgrading.md")
         AutoLimit maxLevel,
 
         @DefaultValue("10m") @DurationMin(seconds = 0) @DurationMax(days = 7)

@@ -17,8 +17,7 @@ import org.springframework.core.env.Environment;
  */
 @Endpoint(id = "flomconf")
 public final class EffectiveFlomConf {
-    // Logging settings refer to this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.config.EffectiveFlomConf");
+    private static final Logger LOG = LoggerFactory.getLogger(EffectiveFlomConf.class);
 
     private final List<String> lines;
 

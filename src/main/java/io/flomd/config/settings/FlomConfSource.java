@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.EnvironmentPostProcessor;
 import org.springframework.boot.SpringApplication;
@@ -60,8 +59,7 @@ public final class FlomConfSource implements EnvironmentPostProcessor, Ordered {
     private final Log log;
 
     public FlomConfSource(DeferredLogFactory logs) {
-        // Logging settings refer to this name.
-        this.log = logs.getLog(() -> LogFactory.getLog("io.flomd.config.FlomConfSource"));
+        this.log = logs.getLog(FlomConfSource.class);
     }
 
     private static Map<FlomConfKey, FlomKey> properties() {

@@ -27,15 +27,21 @@ import org.springframework.core.env.Environment;
  * @param name the full name, for example {@code flom.daemon.unicast-port}
  * @param defaultText the default as written in application.yml, with list elements separated by commas
  * @param allowed a description of the allowed values, for error messages
+ * @param advice a sentence for whoever has set a value outside the allowed range, or an empty string
  * @param isText whether the values are strings rather than numbers, durations or booleans
  */
 public record FlomKey(
-        ConfigurationPropertyName name, String defaultText, String allowed, boolean isList, boolean isText) {
+        ConfigurationPropertyName name,
+        String defaultText,
+        String allowed,
+        String advice,
+        boolean isList,
+        boolean isText) {
     static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("flom");
 
     /** The setting that names a flom.conf file. It is the only setting that does not belong to a section. */
     static final FlomKey CONFIG_FILE =
-            new FlomKey(ROOT.append("config-file"), "", "empty (none), or the path of a file", false, true);
+            new FlomKey(ROOT.append("config-file"), "", "empty (none), or the path of a file", "", false, true);
 
     public static final List<FlomKey> ALL = Stream.concat(
                     Stream.of(CONFIG_FILE),
@@ -97,8 +103,15 @@ public record FlomKey(
                         String.join(
                                 ",", parameter.getAnnotation(DefaultValue.class).value()),
                         allowed(parameter),
+                        advice(parameter),
                         Collection.class.isAssignableFrom(parameter.getType()),
                         parameter.getType() == String.class || Collection.class.isAssignableFrom(parameter.getType())));
+    }
+
+    /** The default message of a constraint is a reference in braces. */
+    private static String advice(Parameter component) {
+        Range range = component.getAnnotation(Range.class);
+        return range == null || range.message().startsWith("{") ? "" : range.message();
     }
 
     private static String allowed(Parameter component) {

@@ -135,7 +135,7 @@ public record StartFailureAnalyzer(@Nullable Environment environment) implements
         Object value = property != null && key.name().equals(property.getName())
                 ? property.getValue()
                 : error.getRejectedValue();
-        return line(key, value, property);
+        return line(key, value, property) + (key.advice().isEmpty() ? "" : ". " + key.advice());
     }
 
     private static String line(FlomKey key, @Nullable Object value, @Nullable ConfigurationProperty property) {

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * node refuses to start.
  */
 final class LogRecovery {
-    /** The name is that of earlier releases, because logging settings may refer to it. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.raft.LogRecovery");
+    private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
     private static final byte[] HEADER = LogFile.HEADER.getBytes(StandardCharsets.UTF_8);
 

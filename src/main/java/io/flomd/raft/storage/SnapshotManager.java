@@ -18,13 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a snapshot on a background thread whenever the log has grown enough, and keeps the last two snapshots. The log
- * is purged only up to the older snapshot, so that a slow follower can still catch up from log entries. This matters
- * because a follower loses its clients' sessions if it has to install a snapshot.
+ * Writes a snapshot on a background thread whenever the log has grown enough or the table level has risen, and keeps
+ * the last two snapshots. The log is purged only up to the older snapshot, so that a slow follower can still catch up
+ * from log entries. This matters because a follower loses its clients' sessions if it has to install a snapshot.
  */
 public final class SnapshotManager implements AutoCloseable {
-    /** The name is that of earlier releases, because logging settings may refer to it. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.raft.SnapshotManager");
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotManager.class);
 
     private static final long NONE = -1;
 
@@ -45,6 +44,9 @@ public final class SnapshotManager implements AutoCloseable {
      * The index up to which the log can be purged. It is reset to -1 once {@link #offer} has passed the index to Ratis.
      */
     private volatile long purgeable = NONE;
+
+    /** The {@linkplain ReplicatedStateMachine#risenLevel rise} that the last snapshot of this process includes. */
+    private volatile int savedRise;
 
     private long logBytes;
     /** Size of the last snapshot; 0 if there is none. */
@@ -96,8 +98,7 @@ public final class SnapshotManager implements AutoCloseable {
     }
 
     /**
-     * Starts a snapshot if the log has grown enough. Takes no lock, because the thread that applies entries must not
-     * block.
+     * Starts a snapshot if one is due. Takes no lock, because the thread that applies entries must not block.
      *
      * @param entryBytes bytes of the entries since the last call
      * @return the index up to which the log can be purged, or -1
@@ -109,21 +110,22 @@ public final class SnapshotManager implements AutoCloseable {
             purgeable = NONE;
             return older;
         }
-        if (!isWriting && logBytes >= Math.max(minLogBytes, lastBytes)) {
+        int rise = machine.risenLevel();
+        if (!isWriting && (rise > savedRise || logBytes >= Math.max(minLogBytes, lastBytes))) {
             isWriting = true;
             logBytes = 0;
             Iterator<byte[]> segments = machine.segments();
             long startGeneration = generation;
-            writer.execute(() -> write(applied, segments, startGeneration));
+            writer.execute(() -> write(applied, rise, segments, startGeneration));
         }
         return NONE;
     }
 
-    private void write(TermIndex at, Iterator<byte[]> segments, long startGeneration) {
+    private void write(TermIndex at, int rise, Iterator<byte[]> segments, long startGeneration) {
         try {
             Path draft = folder.draft();
             MD5Hash digest = SnapshotFile.write(draft, segments, () -> generation != startGeneration);
-            finish(at, draft, digest, startGeneration);
+            finish(at, rise, draft, digest, startGeneration);
         } catch (IllegalStateException e) {
             LOG.warn("abandoned a snapshot and will write another one: {}", e.getMessage());
             isWriting = false;
@@ -139,7 +141,7 @@ public final class SnapshotManager implements AutoCloseable {
         }
     }
 
-    private synchronized void finish(TermIndex at, Path draft, @Nullable MD5Hash digest, long startGeneration)
+    private synchronized void finish(TermIndex at, int rise, Path draft, @Nullable MD5Hash digest, long startGeneration)
             throws IOException {
         if (digest == null || generation != startGeneration || isReplaced) {
             Files.deleteIfExists(draft);
@@ -150,6 +152,7 @@ public final class SnapshotManager implements AutoCloseable {
         recordFileStatistics(folder.add(at, draft, digest));
         LOG.info("saved a snapshot of {} bytes, up to entry {}", lastBytes, at.getIndex());
         purgeable = older == null ? NONE : older.getIndex();
+        savedRise = rise;
         isWriting = false;
     }
 

@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * one thread at a time may modify the store.
  */
 public final class SnapshotStore implements StateMachineStorage {
-    /** The name is that of earlier releases, because logging settings may refer to it. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.raft.SnapshotStore");
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
 
     private static final String ANY = "snapshot.";
     private static final String RECEIVED = "snapshot-";

@@ -47,8 +47,7 @@ public final class SharedSecret {
      */
     private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The name is that of earlier releases, because logging settings may refer to it. */
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.raft.SharedSecret");
+    private static final Logger LOG = LoggerFactory.getLogger(SharedSecret.class);
 
     private static final int ROUNDS = 100_000;
     private static final int KEY_BITS = 256;

@@ -439,10 +439,7 @@ final class ClientRequests {
                 : answers.invalidName(obstacle.describeHolder(), obstacle.position());
     }
 
-    /**
-     * Returns the request with a quantity of at least 1. This is needed because clients of earlier releases send no
-     * quantity when they ask who holds a lock.
-     */
+    /** Returns the request with a quantity of at least 1. A question about a set has none unless it has options. */
     private static AcquireRequest withAtLeastOneUnit(AcquireRequest asked) {
         return asked.compound() != null || asked.quantity() > 0
                 ? asked

@@ -3,7 +3,6 @@ package io.flomd.server.protocol;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
 import io.flomd.engine.LockSession;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
@@ -71,8 +70,6 @@ final class ConnectionPromise {
             requests.whenAnswered(() -> refuse(
                     LeaseReplyAttributes.BAD_VALUE,
                     "resume must be ATTEMPT@SECRET in the first message, with the number of the promise"));
-        } else if (engine.query(LockTable::level) < LockTable.LEVEL_6) {
-            refuse(LeaseReplyAttributes.LOST, "it has no such session");
         } else {
             secret = form.group(2);
             conversation.transitionTo(Conversation.State.AWAITING);

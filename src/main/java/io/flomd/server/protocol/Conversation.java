@@ -47,8 +47,7 @@ import org.slf4j.LoggerFactory;
  * <p>Not thread-safe: use it only on the thread of its {@link EffectInbox}.
  */
 public final class Conversation {
-    // Logging settings refer to this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.server.Conversation");
+    private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
     /**
      * Delay before a suspended conversation checks again whether the engine has confirmed that this node still belongs
      * to its cluster.

@@ -38,8 +38,7 @@ public record ConversationContext(
         IntSupplier port,
         EngineClock clock,
         LeaseBounds leases) {
-    // Logging settings refer to this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.server.ConversationContext");
+    private static final Logger LOG = LoggerFactory.getLogger(ConversationContext.class);
 
     /** Handles a client's shutdown request. Shuts the server down if the access rules allow this client to do so. */
     public void shutDown(FlomMessage.Shutdown message, SessionInfo client, AccessSubject subject) {

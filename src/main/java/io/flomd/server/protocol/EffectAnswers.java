@@ -21,8 +21,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 /** Converts the engine's effects on a session into answers to its client, or disconnects the client. */
 record EffectAnswers(Conversation conversation, ClientRequests requests, LockAnswers answers, ServerListener listener)
         implements LockEffect.SessionHandler {
-    // Logging settings refer to this name.
-    private static final Logger LOG = LoggerFactory.getLogger("io.flomd.server.EffectAnswers");
+    private static final Logger LOG = LoggerFactory.getLogger(EffectAnswers.class);
 
     @Override
     public void onGranted(LockEffect.Granted effect) {

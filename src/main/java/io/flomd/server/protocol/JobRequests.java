@@ -53,9 +53,6 @@ final class JobRequests {
     }
 
     private static String describe(Verdict refusal) {
-        if (refusal instanceof Verdict.Unsupported unsupported) {
-            return unsupported.reason();
-        }
         return refusal instanceof Verdict.TokenRemoved ? Verdict.TokenRemoved.REASON : LeaseAnswers.DENIED;
     }
 

@@ -104,17 +104,11 @@ final class LeaseAnswers {
                 attributes(LeaseReplyAttributes.LOST, 0, leftMicros, truncate(reason)));
     }
 
-    byte[] notAdmitted(Verdict verdict, long request, boolean isCompound) {
+    byte[] notAdmitted(Verdict verdict, long request) {
         if (verdict instanceof Verdict.Invalid invalid) {
             return badValue(request, RequestValidator.error(invalid.parameter(), invalid.value(), invalid.allowed()));
-        } else if (verdict instanceof Verdict.Unsupported notYet) {
-            return isCompound ? unsupported(request, notYet.reason()) : badName(request, notYet.reason());
         }
         return verdict instanceof Verdict.Denied ? badName(request, DENIED) : retired(request);
-    }
-
-    private byte[] unsupported(long request, String reason) {
-        return refusal(ReturnCode.INVALID_RESOURCE_NAME, LeaseReplyAttributes.UNSUPPORTED, request, reason);
     }
 
     /** Encodes the notification that a compound request was granted all its locks, with their remaining hold time. */

@@ -249,7 +249,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         Verdict refusal = requests.admission.ofOpening(subject, lease);
         if (refusal != null) {
             turnAway(refusal, 0, false);
-        } else if (attributes.isDetached() && engine.knowsCompounds()) {
+        } else if (attributes.isDetached()) {
             submit(lease, ReplyKind.STATE, open -> open.openOrShorten(info(request), Duration.ofMillis(ttlMillis)));
         } else {
             submit(lease, ReplyKind.STATE, open -> open.open(info(request), Duration.ofMillis(ttlMillis)));
@@ -272,7 +272,6 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         Verdict verdict = requests.admission.ofLease(
                 subject,
                 wanted,
-                wanted,
                 new Admission.LeaseTerms(
                         lease, number, attributes.limitMillis(), attributes.holdMillis(), attributes.keepMillis()));
         if (verdict instanceof Verdict.Admitted admitted) {
@@ -288,7 +287,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         if (verdict instanceof Verdict.TokenRemoved) {
             requests.removedToken.turnAway(number);
         } else {
-            refuse(answers.notAdmitted(verdict, number, isCompound));
+            refuse(answers.notAdmitted(verdict, number));
         }
     }
 

@@ -160,8 +160,6 @@ public final class LockAnswers {
         if (verdict instanceof Verdict.Denied) {
             // Without a state attribute, the client would conclude that this server has no compound requests.
             return isCompound ? refusedOptions(refused, LeaseAnswers.DENIED) : invalidName(null, 0);
-        } else if (verdict instanceof Verdict.Unsupported unsupported) {
-            return refusedOptions(isCompound ? LeaseReplyAttributes.UNSUPPORTED : refused, unsupported.reason());
         }
         return retired(withReason);
     }

@@ -10,18 +10,12 @@ import java.time.Duration;
  * Turns away a new request on a connection whose token has been removed.
  *
  * <p>A client presents its token only when it connects, so it may well have a newer one. It is therefore first made to
- * repeat the request on a new connection, by signals that clients of all releases understand. The request is refused
- * only if the client has just presented the removed token again. Use on the conversation's thread only.
+ * repeat the request on a new connection. The request is refused only if the client has just presented the removed
+ * token again. Use on the conversation's thread only.
  */
 final class RemovedToken {
     /** For how long the token with which a client has connected counts as the only one that it has. */
     private static final long RECENT_MICROS = 10_000_000;
-
-    /**
-     * How long brief locks get to end, so that their connection can be closed. A client of 1.1.0 reports a busy lock if
-     * it releases the connection's last lock while the other signal is on its way.
-     */
-    private static final Duration BRIEF_LOCK = Duration.ofMillis(50);
 
     private final Conversation conversation;
     private final ClientRequests requests;
@@ -62,13 +56,11 @@ final class RemovedToken {
         }
         undecided++;
         requests.onRequestSubmitted();
-        afterUnlocks(() -> link.schedule(
-                BRIEF_LOCK,
-                () -> afterUnlocks(() -> {
-                    conversation.send(answer(ReturnCode.LOCK_BUSY, LeaseReplyAttributes.OTHER_CONNECTION, number));
-                    undecided--;
-                    requests.onAnswer();
-                })));
+        afterUnlocks(() -> {
+            conversation.send(answer(ReturnCode.LOCK_BUSY, LeaseReplyAttributes.OTHER_CONNECTION, number));
+            undecided--;
+            requests.onAnswer();
+        });
     }
 
     /** Whether a message must wait, because its answer would overtake that to a request that is being turned away. */

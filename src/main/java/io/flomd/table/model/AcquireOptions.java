@@ -5,8 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a lock request that are flomd's extensions of FLoM. The table supports them from
- * {@link io.flomd.table.LockTable#LEVEL_3} on.
+ * The options of a lock request that are flomd's extensions of FLoM. The table supports them from table level 3 on.
  *
  * @param priority 0 to {@link #MAX_PRIORITY}; waiters with a higher priority are granted first
  * @param group label, or null; the request replaces waiting requests for the same name with the same label

@@ -2,7 +2,6 @@ package io.flomd.table.model;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.resource.ResourceType;
 import io.flomd.resource.TaskName;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,10 +124,5 @@ public record AcquireRequest(
 
     public AcquireRequest with(AcquireOptions others) {
         return new AcquireRequest(resource, mode, quantity, mayWait, mayCreate, lifespanMillis, task, others, compound);
-    }
-
-    /** Whether the request needs table level 3. Lower table levels ignore options and the quantity of a set. */
-    public boolean needsLevel3() {
-        return !options.equals(AcquireOptions.NONE) || (resource.type() == ResourceType.SET && quantity > 1);
     }
 }

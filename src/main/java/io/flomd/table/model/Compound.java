@@ -9,7 +9,7 @@ import java.util.TreeSet;
 
 /**
  * The locks of a compound request, which asks for several locks or refers to locks that are already held. The table
- * supports such requests from {@link io.flomd.table.LockTable#LEVEL_4} on.
+ * supports such requests from table level 4 on.
  *
  * @param parts the locks, which are sorted in {@link ResourceName#ACQUISITION_ORDER}
  * @param beside fencing tokens of locks that the requesting task already holds. These locks do not block the request,

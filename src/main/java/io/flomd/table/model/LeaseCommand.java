@@ -24,8 +24,8 @@ public sealed interface LeaseCommand extends LockCommand {
      *
      * @param ttlMicros time to live after each renewal
      * @param shortens whether this command may reduce the time to live of a lease that is already open; supported from
-     *     {@link io.flomd.table.LockTable#LEVEL_4} on. It is false for commands that a client retries automatically,
-     *     because a late duplicate must not shorten the lease
+     *     table level 4 on. It is false for commands that a client retries automatically, because a late duplicate must
+     *     not shorten the lease
      */
     record Open(LeaseKey key, long nowMicros, SessionInfo info, long ttlMicros, boolean shortens)
             implements LeaseCommand {
@@ -123,7 +123,7 @@ public sealed interface LeaseCommand extends LockCommand {
 
     /**
      * Passes on a message about a scheduled job, whose answer is {@link io.flomd.table.Jobs#answer}. It does not renew
-     * the lease, which need not be open. From {@link io.flomd.table.LockTable#LEVEL_6} on.
+     * the lease, which need not be open. From table level 6 on.
      *
      * @param wallMillis the time of day on the server that has received the message
      */
@@ -155,7 +155,7 @@ public sealed interface LeaseCommand extends LockCommand {
 
     /**
      * Records that the client has attached the lease to a new connection, unless a later attachment is known. From
-     * {@link io.flomd.table.LockTable#LEVEL_5} on.
+     * table level 5 on.
      *
      * @param attachment chosen by the client; greater than those of its earlier connections
      */
@@ -168,8 +168,7 @@ public sealed interface LeaseCommand extends LockCommand {
 
     /**
      * Reports that the process behind an attachment is gone. If that is the lease's latest attachment, its waiting
-     * requests are withdrawn, and it ends after the delay unless it is renewed. From
-     * {@link io.flomd.table.LockTable#LEVEL_5} on.
+     * requests are withdrawn, and it ends after the delay unless it is renewed. From table level 5 on.
      */
     record Abandon(LeaseKey key, long attachment, long nowMicros, long delayMicros) implements LeaseCommand {
         /** @throws IllegalArgumentException if the attachment is not positive, or the delay is negative */
@@ -186,10 +185,7 @@ public sealed interface LeaseCommand extends LockCommand {
         }
     }
 
-    /**
-     * Advances the delivery of a granted request. It has no effect on any other request. From
-     * {@link io.flomd.table.LockTable#LEVEL_6} on.
-     */
+    /** Advances the delivery of a granted request. It has no effect on any other request. From table level 6 on. */
     record Deliver(LeaseKey key, long number, long nowMicros, Delivery delivery) implements LeaseCommand {
         @Override
         public <R> R acceptLease(Handler<R> handler) {

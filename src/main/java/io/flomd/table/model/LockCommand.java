@@ -225,9 +225,7 @@ public sealed interface LockCommand
         }
     }
 
-    /**
-     * Removes the records of a scheduled job, unless it is running. From {@link io.flomd.table.LockTable#LEVEL_6} on.
-     */
+    /** Removes the records of a scheduled job, unless it is running. From table level 6 on. */
     record ForgetJob(ResourceName job, long nowMicros) implements LockCommand {
         @Override
         public void accept(Handler handler) {
@@ -262,7 +260,7 @@ public sealed interface LockCommand
     /**
      * Withdraws the waiting requests of some sessions of a node, and ends those that hold no lock. The others stay open
      * until a {@link LoseNode} ends them. None of these requests is granted in the process. The command is ignored
-     * below {@link io.flomd.table.LockTable#LEVEL_5}.
+     * below table level 5.
      *
      * @param firstCounter counter of the first affected session
      * @param lastCounter counter of the last affected session
@@ -315,7 +313,7 @@ public sealed interface LockCommand
 
     /**
      * Shortens all keep times by a period in which the monotonic time stood still. It ends nothing by itself, and
-     * changes no time on which a holder relies. The command is ignored below {@link io.flomd.table.LockTable#LEVEL_5}.
+     * changes no time on which a holder relies. The command is ignored below table level 5.
      */
     record CountOutage(long outageMicros, long nowMicros) implements LockCommand {
         @Override
@@ -328,8 +326,8 @@ public sealed interface LockCommand
      * Advances the time, so that due deadlines take effect.
      *
      * @param monotonicMicros monotonic time for leases; 0 if unknown
-     * @param endsLeases whether this tick may expire leases and time out their requests. From
-     *     {@link io.flomd.table.LockTable#LEVEL_5} on, every tick ends the keep times that are due
+     * @param endsLeases whether this tick may expire leases and time out their requests. From table level 5 on, every
+     *     tick ends the keep times that are due
      */
     record Tick(long nowMicros, long monotonicMicros, boolean endsLeases) implements LockCommand {
         /** Advances the time for resources, but not for leases. */

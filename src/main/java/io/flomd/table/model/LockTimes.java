@@ -6,8 +6,7 @@ package io.flomd.table.model;
  * @param waitMicros maximum wait time
  * @param holdMicros maximum hold time, after which the lock ends
  * @param keepMicros keep time, during which no other client gets the lock, even if it is released or its lease ends
- * @param delivery decides whether the keep time applies; always {@link Delivery#RECEIVED} below
- *     {@link io.flomd.table.LockTable#LEVEL_6}
+ * @param delivery decides whether the keep time applies; always {@link Delivery#RECEIVED} below table level 6
  */
 public record LockTimes(long waitMicros, long holdMicros, long keepMicros, Delivery delivery) {
     public static final LockTimes NONE = new LockTimes(0, 0, 0);

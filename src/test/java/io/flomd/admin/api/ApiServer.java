@@ -19,7 +19,6 @@ import io.flomd.observability.RequestTraces;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.TestServer;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
@@ -131,17 +130,11 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     public ApiServer() {
-        this(LockTable.NEWEST_LEVEL);
+        this(LockLimits.INITIAL);
     }
 
-    /** Creates a server whose table has this level. */
-    public ApiServer(int level) {
-        this(level, LockLimits.INITIAL);
-    }
-
-    public ApiServer(int level, LockLimits limits) {
+    public ApiServer(LockLimits limits) {
         this(
-                level,
                 limits,
                 new Tokens(List.of(
                         Tokens.Source.ofText(Role.OPERATOR, OPERATOR),
@@ -151,22 +144,17 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     }
 
     public ApiServer(Tokens tokens) {
-        this(LockTable.NEWEST_LEVEL, LockLimits.INITIAL, tokens, null);
+        this(LockLimits.INITIAL, tokens, null);
     }
 
     public ApiServer(ClusterPart cluster) {
-        this(
-                LockTable.NEWEST_LEVEL,
-                LockLimits.INITIAL,
-                new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))),
-                cluster);
+        this(LockLimits.INITIAL, new Tokens(List.of(Tokens.Source.ofText(Role.OPERATOR, OPERATOR))), cluster);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the listener counts the close; the future is not needed
-    private ApiServer(int level, LockLimits limits, Tokens tokens, @Nullable ClusterPart cluster) {
+    private ApiServer(LockLimits limits, Tokens tokens, @Nullable ClusterPart cluster) {
         this.tokens = tokens;
         server = new TestServer(
-                level,
                 clock,
                 limits.with(TableLimit.LEASES, MAX_LEASES).with(TableLimit.LEASES_PER_SOURCE, MAX_LEASES_OF_SOURCE),
                 AccessRules.of(List.of()),

@@ -8,7 +8,6 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
-import io.flomd.table.LockTable;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
@@ -140,15 +139,6 @@ class ReleaseOutcomeTest {
                         .at("/outcome/granted/first/0/several/complete")
                         .asBoolean())
                 .isTrue();
-    }
-
-    @Test
-    void previewShowsThatRevocationReleasesAllLocksOfRequestOnOlderServer() {
-        api.close();
-        api = new ApiServer(LockTable.LEVEL_3);
-        ask("a", "resource=/a&resource=/b");
-        ask("b", "resource=/b");
-        assertThat(outcome(tokenOf("/a"))).isEqualTo("granted b, alsoReleased a");
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.flomd.engine.EffectSink;
 import io.flomd.engine.EngineDecorator;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockEngine;
-import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
 import java.lang.reflect.Proxy;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class TrackingEngine extends EngineDecorator {
     public final Set<LeaseHandle> open = ConcurrentHashMap.newKeySet();
 
-    /** If true, the engine refuses requests that need table level 3, like a cluster that is being upgraded. */
-    public volatile boolean isOld;
     /** Number of further lease handles that the engine will open before it refuses. */
     public final AtomicInteger handlesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
@@ -30,16 +27,6 @@ public final class TrackingEngine extends EngineDecorator {
 
     public TrackingEngine(LockEngine engine) {
         super(engine);
-    }
-
-    @Override
-    public @Nullable String whyUnsupported(AcquireRequest request) {
-        return isOld && request.needsLevel3() ? "an upgrade is in progress" : engine.whyUnsupported(request);
-    }
-
-    @Override
-    public boolean knowsCompounds() {
-        return !isOld && engine.knowsCompounds();
     }
 
     @Override

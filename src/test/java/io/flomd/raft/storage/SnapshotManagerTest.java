@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what happens when a snapshot cannot be written or restored. */
+/** Tests when snapshots are written, and what happens when one cannot be written or restored. */
 class SnapshotManagerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final TermIndex APPLIED = TermIndex.valueOf(1, 10);
@@ -33,7 +33,14 @@ class SnapshotManagerTest {
     /** Produces the only segment of each snapshot. */
     private volatile Supplier<byte[]> segment = () -> Utf8.encode("state");
 
+    private volatile int risenLevel;
+
     private final RecordingStateMachine machine = new RecordingStateMachine() {
+        @Override
+        public int risenLevel() {
+            return risenLevel;
+        }
+
         @Override
         public synchronized Iterator<byte[]> segments() {
             return Stream.generate(segment).limit(1).iterator();
@@ -86,6 +93,27 @@ class SnapshotManagerTest {
 
         assertThat(snapshots.folder.getLatestSnapshot().getTermIndex()).isEqualTo(APPLIED);
         assertThat(fatalErrors).isEmpty();
+    }
+
+    @Test
+    void writesOneSnapshotAfterEachRiseOfTheTableLevelAlthoughTheLogHasNotGrown() {
+        AtomicInteger written = new AtomicInteger();
+        segment = () -> Utf8.encode("state " + written.incrementAndGet());
+        snapshots.offer(TermIndex.valueOf(1, 1), 0);
+
+        for (int level : new int[] {7, 8}) {
+            risenLevel = level;
+            TermIndex rise = TermIndex.valueOf(1, level);
+            await().atMost(TIMEOUT).until(() -> {
+                snapshots.offer(rise, 0);
+                return snapshots.folder.getLatestSnapshot() != null
+                        && snapshots.folder.getLatestSnapshot().getTermIndex().equals(rise);
+            });
+        }
+        snapshots.offer(APPLIED, 0);
+        snapshots.close();
+
+        assertThat(written).hasValue(2);
     }
 
     @Test

@@ -16,17 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
-/** Checks that a stopping node writes only promises that the other nodes of an unfinished upgrade can read. */
-class PromiseLevelTest {
-    @ParameterizedTest
-    @CsvSource({"6, 0", "7, 42"})
-    void namesBootOnlyWhenEveryNodeKnowsBoots(int levelOfOldestNode, long storedBoot) {
+/** Checks that a stopping node stores the boot of each client's host in its promise. */
+class PromisedBootTest {
+    @Test
+    void namesBootInPromisesToSessionsAndLeases() {
         ScriptedCluster cluster = new ScriptedCluster(new Random(1), 3, LockLimits.INITIAL.with(TableLimit.LEASES, 1));
         List<Long> boots = new ArrayList<>();
-        cluster.nodes[2].maxLevel = levelOfOldestNode;
         cluster.nodes[2].observer = (command, effects) -> {
             if (command instanceof LockCommand.MakePromise promise) {
                 boots.add(promise.boot());
@@ -50,6 +47,6 @@ class PromiseLevelTest {
         cluster.runFor(ClusterNode.LEASE);
 
         assertThat(promised).isCompleted();
-        assertThat(boots).containsExactly(storedBoot, storedBoot);
+        assertThat(boots).containsExactly(42L, 42L);
     }
 }
