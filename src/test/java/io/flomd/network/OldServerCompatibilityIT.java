@@ -106,7 +106,7 @@ class OldServerCompatibilityIT {
 
     @Test
     void commandLocksAndReserves() {
-        assertThat(flom(0, "-r /from -r /to -l PR -- printenv FLOM_RESOURCE_2")).isEqualTo("/to\n");
+        assertThat(flom(0, "-l PR -r /from -r /to -- printenv FLOM_RESOURCE_2")).isEqualTo("/to\n");
         String key = flom(0, "-r /prod --take=5m --reason=deployment").strip();
         assertThat(flom(98, "-r /prod/db -o 0 -- true")).contains("deployment");
         assertThat(flom(0, "--show --show-url=" + url)).contains("/prod", "deployment");
