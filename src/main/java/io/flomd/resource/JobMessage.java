@@ -134,7 +134,7 @@ public record JobMessage(
         return new JobMessage(step, job, period, run, caller, clockMillis, retries, overdueMillis, status, other);
     }
 
-    public boolean isPlain() {
+    private boolean isPlain() {
         // The first call of a record's equals method would slow down the start of the flom command.
         return details.encode().equals(Details.NONE.encode());
     }

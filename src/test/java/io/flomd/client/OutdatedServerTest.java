@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.flomd.resource.JobMessage;
+import io.flomd.server.TestServer;
+import io.flomd.server.TlsTestServer;
+import io.flomd.tls.TestAuthority;
+import io.flomd.tls.TlsFiles;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.ReturnCode;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A request that a flomd before 1.3.0 cannot serve fails with the remedy, and is not served in a weaker form. */
 class OutdatedServerTest extends ClientFixture {
@@ -42,6 +48,20 @@ class OutdatedServerTest extends ClientFixture {
                     .withThrowableThat()
                     .withMessageContaining(REMEDY);
             assertThat(held()).isEmpty();
+        }
+    }
+
+    /** With TLS, flomd 1.0.0 requires a client certificate. */
+    @Test
+    void namesTheRemedyIfServerHasNoTokens(@TempDir Path folder) {
+        TlsFiles files = new TestAuthority(folder).files("localhost");
+        try (TestServer old = TlsTestServer.start(files, false);
+                FlomClient client = new FlomClient(ClientSettings.builder(
+                                new ServerAddress.Tcp("localhost", old.address().getPort()))
+                        .clientToken(ClientToken.of(files.caCertificate(), "0123456789abcdef0123456789abcdef"))
+                        .reconnectTimeout(Duration.ZERO)
+                        .build())) {
+            assertThatThrownBy(() -> client.acquire(A)).hasMessageContainingAll("does not accept this client", REMEDY);
         }
     }
 

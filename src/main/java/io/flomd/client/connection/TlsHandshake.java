@@ -5,6 +5,7 @@ import io.flomd.client.ClientSettings;
 import io.flomd.client.FailureKind;
 import io.flomd.client.FlomException;
 import io.flomd.client.ServerAddress;
+import io.flomd.client.failover.Refusals;
 import io.flomd.client.transport.ServerTrust;
 import io.flomd.client.transport.TcpTransport;
 import io.flomd.client.transport.Times;
@@ -184,14 +185,15 @@ final class TlsHandshake {
                 e);
     }
 
-    private static FlomException failure(String server, IOException e, ServerTrust trust) {
+    private FlomException failure(String server, IOException e, ServerTrust trust) {
         String why = Objects.requireNonNullElse(e.getMessage(), e.toString());
         if (trust.hasAccepted()) {
             // The client accepted the server's certificate, so it was the server that aborted the handshake. With TLS
             // 1.3, the client may notice such a rejection only at its first read, so use the return code of a failed
             // read here too.
+            String remedy = settings.clientToken() == null ? "" : "; if it is too old for tokens, " + Refusals.UPGRADE;
             return new FlomException(
-                    ReturnCode.SSL_READ_ERROR, "server " + server + " does not accept this client: " + why, e);
+                    ReturnCode.SSL_READ_ERROR, "server " + server + " does not accept this client: " + why + remedy, e);
         }
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {

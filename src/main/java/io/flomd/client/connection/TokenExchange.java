@@ -2,7 +2,6 @@ package io.flomd.client.connection;
 
 import io.flomd.client.ClientToken;
 import io.flomd.client.FlomException;
-import io.flomd.client.failover.Refusals;
 import io.flomd.client.transport.TcpTransport;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TokenText;
@@ -30,7 +29,7 @@ record TokenExchange(Supplier<String> token) {
                     "server " + server.server() + " rejected the token: "
                             + EscapedText.plain(answer.substring(TokenLines.DENIED.length())));
         } else if (!answer.equals(TokenLines.ACCEPTED)) {
-            throw new IOException("it did not answer the token; it may be stopping, or you must " + Refusals.UPGRADE);
+            throw new IOException("it did not answer the token; it may be stopping");
         }
     }
 
