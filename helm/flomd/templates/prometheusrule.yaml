@@ -118,10 +118,9 @@ spec:
             summary: '{{ "{{ $labels.limit }}" }} has been reached'
             description: 'flomd refused clients because the limit {{ "{{ $labels.limit }}" }} was reached.'
             {{- include "flomd.runbook" (list $ "FlomdLimitReached") }}
-        {{- /* In the alerts on waits, holds and group conflicts, the gauge after "or" stands in on servers before 1.3.0. */}}
         - alert: FlomdWaitTooLong
           expr: >-
-            max by (namespace, job) (flom_waiters_blocked_oldest_seconds{ {{- $series -}} } or flom_waiters_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.waitSeconds }}
+            max by (namespace, job) (flom_waiters_blocked_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.waitSeconds }}
           for: 1m
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
@@ -131,7 +130,7 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdWaitTooLong") }}
         - alert: FlomdHoldTooLong
           expr: >-
-            max by (namespace, job) (flom_holders_working_oldest_seconds{ {{- $series -}} } or flom_holders_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.holdSeconds }}
+            max by (namespace, job) (flom_holders_working_oldest_seconds{ {{- $series -}} }) > {{ int64 $over.holdSeconds }}
           for: 1m
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
@@ -168,7 +167,7 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdLocksLost") }}
         - alert: FlomdLineTooLong
           expr: >-
-            max by (namespace, job) (flom_waiters_blocked_longest_line{ {{- $series -}} } or flom_waiters_longest_line{ {{- $series -}} }) > {{ int64 $over.lineWaiters }}
+            max by (namespace, job) (flom_waiters_blocked_longest_line{ {{- $series -}} }) > {{ int64 $over.lineWaiters }}
           for: 5m
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
@@ -256,7 +255,7 @@ spec:
             {{- include "flomd.runbook" (list $ "FlomdDiscoveryUnanswered") }}
         - alert: FlomdGroupConflict
           expr: >-
-            max by (namespace, job) (max_over_time(flom_discovery_conflicts{ {{- $series -}} }[2m]) or max_over_time(flom_discovery_other_tables{ {{- $series -}} }[2m])) > 0
+            max by (namespace, job) (max_over_time(flom_discovery_conflicts{ {{- $series -}} }[2m])) > 0
           labels:
             {{- include "flomd.alertLabels" (list $ "critical") | nindent 12 }}
           annotations:

@@ -74,7 +74,7 @@ groups:
           summary: '{{ $labels.limit }} has been reached'
           description: flomd refused clients because the limit {{ $labels.limit }} was reached.
       - alert: FlomdWaitTooLong
-        expr: max by (job) (flom_waiters_blocked_oldest_seconds{job="flomd"} or flom_waiters_oldest_seconds{job="flomd"}) > 600
+        expr: max by (job) (flom_waiters_blocked_oldest_seconds{job="flomd"}) > 600
         for: 1m
         labels:
           severity: warning
@@ -82,7 +82,7 @@ groups:
           summary: A client has been waiting for {{ $value | humanizeDuration }}
           description: A client is holding a lock for a long time, or clients are deadlocked.
       - alert: FlomdHoldTooLong
-        expr: max by (job) (flom_holders_working_oldest_seconds{job="flomd"} or flom_holders_oldest_seconds{job="flomd"}) > 86400
+        expr: max by (job) (flom_holders_working_oldest_seconds{job="flomd"}) > 86400
         for: 1m
         labels:
           severity: warning
@@ -111,7 +111,7 @@ groups:
           summary: Clients have lost locks in the last 15 minutes
           description: Their work may be incomplete. The log names each lock, its holder and the cause.
       - alert: FlomdLineTooLong
-        expr: max by (job) (flom_waiters_blocked_longest_line{job="flomd"} or flom_waiters_longest_line{job="flomd"}) > 100
+        expr: max by (job) (flom_waiters_blocked_longest_line{job="flomd"}) > 100
         for: 5m
         labels:
           severity: warning
@@ -178,7 +178,7 @@ groups:
           summary: 'Discovery queries are not being answered: {{ $labels.outcome }}'
           description: Clients that rely on multicast discovery may not find flomd.
       - alert: FlomdGroupConflict
-        expr: max by (job) (max_over_time(flom_discovery_conflicts{job="flomd"}[2m]) or max_over_time(flom_discovery_other_tables{job="flomd"}[2m])) > 0
+        expr: max by (job) (max_over_time(flom_discovery_conflicts{job="flomd"}[2m])) > 0
         labels:
           severity: critical
         annotations:

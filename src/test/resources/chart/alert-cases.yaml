@@ -349,7 +349,7 @@ tests:
   # A wait of more than ten minutes.
   - interval: 30s
     input_series:
-      - series: 'flom_waiters_oldest_seconds{namespace="locking",job="flomd"}'
+      - series: 'flom_waiters_blocked_oldest_seconds{namespace="locking",job="flomd"}'
         values: '0+30x40'
     alert_rule_test:
       - eval_time: 14m
@@ -366,7 +366,7 @@ tests:
   # Long waits that end in time.
   - interval: 30s
     input_series:
-      - series: 'flom_waiters_oldest_seconds{namespace="locking",job="flomd"}'
+      - series: 'flom_waiters_blocked_oldest_seconds{namespace="locking",job="flomd"}'
         values: '0+30x18 0+30x18'
     alert_rule_test:
       - eval_time: 18m
@@ -544,7 +544,7 @@ tests:
   # A lock is held for more than a day.
   - interval: 30s
     input_series:
-      - series: 'flom_holders_oldest_seconds{namespace="locking",job="flomd"}'
+      - series: 'flom_holders_working_oldest_seconds{namespace="locking",job="flomd"}'
         values: '90000x20'
     alert_rule_test:
       - eval_time: 5m
@@ -561,7 +561,7 @@ tests:
   # It does not.
   - interval: 30s
     input_series:
-      - series: 'flom_holders_oldest_seconds{namespace="locking",job="flomd"}'
+      - series: 'flom_holders_working_oldest_seconds{namespace="locking",job="flomd"}'
         values: '86400x20'
     alert_rule_test:
       - eval_time: 5m
@@ -570,7 +570,7 @@ tests:
   # A line has more than 100 requests.
   - interval: 30s
     input_series:
-      - series: 'flom_waiters_longest_line{namespace="locking",job="flomd"}'
+      - series: 'flom_waiters_blocked_longest_line{namespace="locking",job="flomd"}'
         values: '101x20'
     alert_rule_test:
       - eval_time: 6m
@@ -587,7 +587,7 @@ tests:
   # It does not.
   - interval: 30s
     input_series:
-      - series: 'flom_waiters_longest_line{namespace="locking",job="flomd"}'
+      - series: 'flom_waiters_blocked_longest_line{namespace="locking",job="flomd"}'
         values: '100x20'
     alert_rule_test:
       - eval_time: 6m
@@ -717,7 +717,7 @@ tests:
   # Another server answers in the group for a while.
   - interval: 30s
     input_series:
-      - series: 'flom_discovery_other_tables{namespace="locking",job="flomd"}'
+      - series: 'flom_discovery_conflicts{namespace="locking",job="flomd"}'
         values: '0x4 1x4 0x20'
     alert_rule_test:
       - eval_time: 4m

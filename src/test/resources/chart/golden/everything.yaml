@@ -540,9 +540,9 @@ spec:
         - alert: FlomdLimitReached
           expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="locks-of-everybody",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls|max-jobs"}[5m])) > 0
         - alert: FlomdWaitTooLong
-          expr: max by (namespace, job) (flom_waiters_blocked_oldest_seconds{namespace="locking",job="locks-of-everybody"} or flom_waiters_oldest_seconds{namespace="locking",job="locks-of-everybody"}) > 600
+          expr: max by (namespace, job) (flom_waiters_blocked_oldest_seconds{namespace="locking",job="locks-of-everybody"}) > 600
         - alert: FlomdHoldTooLong
-          expr: max by (namespace, job) (flom_holders_working_oldest_seconds{namespace="locking",job="locks-of-everybody"} or flom_holders_oldest_seconds{namespace="locking",job="locks-of-everybody"}) > 86400
+          expr: max by (namespace, job) (flom_holders_working_oldest_seconds{namespace="locking",job="locks-of-everybody"}) > 86400
         - alert: FlomdJobFailed
           expr: max by (namespace, job, resource) (flom_job_failed{namespace="locking",job="locks-of-everybody"}) > 0
         - alert: FlomdJobOverdue
@@ -550,7 +550,7 @@ spec:
         - alert: FlomdLocksLost
           expr: sum by (namespace, job) (increase(flom_holds_lost_total{namespace="locking",job="locks-of-everybody"}[15m])) > 0
         - alert: FlomdLineTooLong
-          expr: max by (namespace, job) (flom_waiters_blocked_longest_line{namespace="locking",job="locks-of-everybody"} or flom_waiters_longest_line{namespace="locking",job="locks-of-everybody"}) > 100
+          expr: max by (namespace, job) (flom_waiters_blocked_longest_line{namespace="locking",job="locks-of-everybody"}) > 100
         - alert: FlomdClientsVanish
           expr: sum by (namespace, job) (increase(flom_connections_lost_total{namespace="locking",job="locks-of-everybody",reason=~"vanished|reset"}[15m])) + sum by (namespace, job) (increase(flom_leases_ended_total{namespace="locking",job="locks-of-everybody",reason=~"vanished|crashed"}[15m])) > 5
         - alert: FlomdBadMessages

@@ -290,9 +290,9 @@ spec:
         - alert: FlomdLimitReached
           expr: sum by (namespace, job, limit) (increase(flom_limits_total{namespace="locking",job="flomd",limit=~"max-resources|max-table-bytes|max-waiters-per-resource|max-locks-per-session|max-connections|max-leases|max-leases-per-source|max-polls|max-jobs"}[5m])) > 0
         - alert: FlomdWaitTooLong
-          expr: max by (namespace, job) (flom_waiters_blocked_oldest_seconds{namespace="locking",job="flomd"} or flom_waiters_oldest_seconds{namespace="locking",job="flomd"}) > 600
+          expr: max by (namespace, job) (flom_waiters_blocked_oldest_seconds{namespace="locking",job="flomd"}) > 600
         - alert: FlomdHoldTooLong
-          expr: max by (namespace, job) (flom_holders_working_oldest_seconds{namespace="locking",job="flomd"} or flom_holders_oldest_seconds{namespace="locking",job="flomd"}) > 86400
+          expr: max by (namespace, job) (flom_holders_working_oldest_seconds{namespace="locking",job="flomd"}) > 86400
         - alert: FlomdJobFailed
           expr: max by (namespace, job, resource) (flom_job_failed{namespace="locking",job="flomd"}) > 0
         - alert: FlomdJobOverdue
@@ -300,7 +300,7 @@ spec:
         - alert: FlomdLocksLost
           expr: sum by (namespace, job) (increase(flom_holds_lost_total{namespace="locking",job="flomd"}[15m])) > 0
         - alert: FlomdLineTooLong
-          expr: max by (namespace, job) (flom_waiters_blocked_longest_line{namespace="locking",job="flomd"} or flom_waiters_longest_line{namespace="locking",job="flomd"}) > 100
+          expr: max by (namespace, job) (flom_waiters_blocked_longest_line{namespace="locking",job="flomd"}) > 100
         - alert: FlomdClientsVanish
           expr: sum by (namespace, job) (increase(flom_connections_lost_total{namespace="locking",job="flomd",reason=~"vanished|reset"}[15m])) + sum by (namespace, job) (increase(flom_leases_ended_total{namespace="locking",job="flomd",reason=~"vanished|crashed"}[15m])) > 5
         - alert: FlomdBadMessages
@@ -318,7 +318,7 @@ spec:
         - alert: FlomdDiscoveryUnanswered
           expr: sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{namespace="locking",job="flomd",outcome=~"limited|unreachable|not-listening|send-failed"}[5m])) > 0
         - alert: FlomdGroupConflict
-          expr: max by (namespace, job) (max_over_time(flom_discovery_conflicts{namespace="locking",job="flomd"}[2m]) or max_over_time(flom_discovery_other_tables{namespace="locking",job="flomd"}[2m])) > 0
+          expr: max by (namespace, job) (max_over_time(flom_discovery_conflicts{namespace="locking",job="flomd"}[2m])) > 0
         - alert: FlomdGroupShared
           expr: max by (namespace, job) (max_over_time(flom_discovery_other_tables{namespace="locking",job="flomd"}[2m]) - max_over_time(flom_discovery_conflicts{namespace="locking",job="flomd"}[2m])) > 0
 ---

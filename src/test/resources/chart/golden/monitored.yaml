@@ -142,7 +142,7 @@ spec:
             description: flomd refused clients because the limit {{ $labels.limit }} was reached.
             runbook_url: https://runbooks.example.com/flomd/FlomdLimitReached.md
         - alert: FlomdWaitTooLong
-          expr: max by (namespace, job) (flom_waiters_blocked_oldest_seconds{namespace="locking",job="flomd"} or flom_waiters_oldest_seconds{namespace="locking",job="flomd"}) > 600
+          expr: max by (namespace, job) (flom_waiters_blocked_oldest_seconds{namespace="locking",job="flomd"}) > 600
           for: 1m
           labels:
             namespace: locking
@@ -153,7 +153,7 @@ spec:
             description: A client is holding a lock for a long time, or clients are deadlocked.
             runbook_url: https://runbooks.example.com/flomd/FlomdWaitTooLong.md
         - alert: FlomdHoldTooLong
-          expr: max by (namespace, job) (flom_holders_working_oldest_seconds{namespace="locking",job="flomd"} or flom_holders_oldest_seconds{namespace="locking",job="flomd"}) > 86400
+          expr: max by (namespace, job) (flom_holders_working_oldest_seconds{namespace="locking",job="flomd"}) > 86400
           for: 1m
           labels:
             namespace: locking
@@ -194,7 +194,7 @@ spec:
             description: Their work may be incomplete. The log names each lock, its holder and the cause.
             runbook_url: https://runbooks.example.com/flomd/FlomdLocksLost.md
         - alert: FlomdLineTooLong
-          expr: max by (namespace, job) (flom_waiters_blocked_longest_line{namespace="locking",job="flomd"} or flom_waiters_longest_line{namespace="locking",job="flomd"}) > 100
+          expr: max by (namespace, job) (flom_waiters_blocked_longest_line{namespace="locking",job="flomd"}) > 100
           for: 5m
           labels:
             namespace: locking
