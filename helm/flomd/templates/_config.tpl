@@ -169,6 +169,28 @@ Argument: (list $ "http") or (list $ "management").
 {{- ternary "HTTPS" "HTTP" $tls -}}
 {{- end -}}
 
+{{/*
+Returns "NAME: VALUE" for a setting or variable that holds the table level below 7, where the server admits no client.
+Argument: (dict "config" map "env" list).
+*/}}
+{{- define "flomd.tooLowMaxLevel" -}}
+{{- $settings := dict -}}
+{{- include "flomd.flat" (dict "into" $settings "from" .config "at" "") -}}
+{{- $levels := dict "config.flom.cluster.max-level" (get $settings "flom.cluster.maxlevel") -}}
+{{- range .env -}}
+  {{- if eq (include "flomd.plain" .name) "flomclustermaxlevel" -}}
+    {{- $_ := set $levels (printf "extraEnv: %s" .name) .value -}}
+  {{- end -}}
+{{- end -}}
+{{- $found := "" -}}
+{{- range $name, $level := $levels -}}
+  {{- if regexMatch "^(-[0-9]+|[+]?0*[0-6])$" (toString $level | trim) -}}
+    {{- $found = printf "%s: %v" $name $level -}}
+  {{- end -}}
+{{- end -}}
+{{- $found -}}
+{{- end -}}
+
 {{/* Converts a duration such as 90s, 1h or PT1H30M to seconds. Any other text, such as ${VARIABLE}, gives 0. */}}
 {{- define "flomd.seconds" -}}
 {{- $units := dict "ms" 0.001 "s" 1.0 "m" 60.0 "h" 3600.0 "d" 86400.0 -}}

@@ -2,9 +2,7 @@
 A Secret that the chart generates. Takes a dict with root, suffix, component, immutable, texts (by key; an empty one keeps the present text, or else is random) and unused (keys to remove).
 
 A rollback applies the manifest of an earlier revision, so the Secret must not be in the manifest. A hook writes it instead, and only if it is missing or has to change.
-There are two exceptions, in which it is an ordinary object:
-- Without access to the cluster, a hook would replace the Secret with a random one each time.
-- If an earlier chart has put it into the manifest, Helm 3 cannot roll back once it has left. It leaves when the operator has marked it to be kept.
+Without access to the cluster, it is an ordinary object, because a hook would replace it with a random one each time.
 */}}
 {{- define "flomd.generatedSecret" -}}
 {{- $secret := . -}}
@@ -17,12 +15,13 @@ There are two exceptions, in which it is an ordinary object:
   {{- $_ := set $data $key ($text | b64enc | default (get $present $key) | default (randAlphaNum 43 | b64enc)) -}}
 {{- end -}}
 {{- $hasCluster := lookup "apps/v1" "StatefulSet" $.Release.Namespace "" -}}
-{{- if or (not $hasCluster) (include "flomd.isInManifest" $old) -}}
+{{- if not $hasCluster -}}
   {{- include "flomd.secretObject" (dict "secret" $secret "data" $data) -}}
 {{- else -}}
   {{- if and $old (ne (dig "metadata" "labels" "app.kubernetes.io/instance" "" $old) $.Release.Name) -}}
     {{- fail (printf "the Secret %s exists, but lacks the label app.kubernetes.io/instance=%s of this release. Add the label, delete the Secret, or name it in %s" $name $.Release.Name .value) -}}
   {{- end -}}
+  {{- include "flomd.refuseSecretInManifest" $old -}}
   {{- $data = mergeOverwrite (deepCopy $present) $data -}}
   {{- range .unused -}}{{- $_ := unset $data . -}}{{- end -}}
   {{- if not (deepEqual $data $present) -}}
@@ -41,12 +40,14 @@ deletes.
 {{- end -}}
 
 {{/*
-"true" if this existing Secret is part of a release's manifest, so that Helm would delete it if the chart stopped
-rendering it.
+Refuses an existing Secret that an earlier chart has put into the release's manifest. Helm would delete it, because this
+chart does not render it there.
 */}}
-{{- define "flomd.isInManifest" -}}
+{{- define "flomd.refuseSecretInManifest" -}}
 {{- $annotations := dig "metadata" "annotations" dict . -}}
-{{- if and (hasKey $annotations "meta.helm.sh/release-name") (ne (get $annotations "helm.sh/resource-policy") "keep") -}}true{{- end -}}
+{{- if and (hasKey $annotations "meta.helm.sh/release-name") (ne (get $annotations "helm.sh/resource-policy") "keep") -}}
+  {{- fail (printf "the Secret %s is part of this release's manifest, so this upgrade would delete it. Follow src/docs/upgrading.md#secrets-of-an-earlier-chart, which first tells Helm to keep it: kubectl -n %s annotate secret %s helm.sh/resource-policy=keep" .metadata.name .metadata.namespace .metadata.name) -}}
+{{- end -}}
 {{- end -}}
 
 {{- define "flomd.secretObject" }}

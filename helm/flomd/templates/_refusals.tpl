@@ -143,6 +143,9 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
     {{- end -}}
   {{- end -}}
 {{- end -}}
+{{- with include "flomd.tooLowMaxLevel" (dict "config" .Values.config "env" .Values.extraEnv) -}}
+{{- fail (printf "%s is too low, because flomd serves clients only at table level 7 or above. Set it to auto, or to 7 or more. See src/docs/upgrading.md#from-a-release-before-130" .) -}}
+{{- end -}}
 {{- $drain := get $settings "flom.server.draintimeout" | default "0s" | toString -}}
 {{- $allowed := include "flomd.drainTime" . -}}
 {{- if gt (include "flomd.seconds" $drain | float64) (include "flomd.seconds" $allowed | float64) -}}

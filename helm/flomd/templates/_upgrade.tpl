@@ -1,6 +1,6 @@
 {{/*
-Rejects an upgrade that Kubernetes cannot perform, that would cost a cluster its quorum, or that would start a second
-server.
+Rejects an upgrade that Kubernetes cannot perform, that would never finish, that would cost a cluster its quorum, or
+that would start a second server.
 Helm creates new objects before it deletes old ones, so both servers would grant the same locks.
 Tools that only render templates, such as Argo CD, skip these checks.
 Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everything that triggers a rollout.
@@ -26,6 +26,9 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
     {{- if and (gt (int $old.spec.replicas) 1) (eq (mul $.Values.replicaCount $.Values.cluster.nodes) 1) -}}
       {{- include "flomd.refuseLoneNode" (dict "root" $ "replicas" (int $old.spec.replicas)) -}}
     {{- end -}}
+    {{- if and (gt (int $old.spec.replicas) 1) (gt (int $.Values.replicaCount) 0) -}}
+      {{- include "flomd.refuseOldCluster" (dict "root" $ "old" $old) -}}
+    {{- end -}}
     {{- if ne (get ($old.metadata.annotations | default dict) "checksum/rollout") $checksum -}}
       {{- include "flomd.refuseRollout" (dict "root" $ "replicas" (int $old.spec.replicas)) -}}
     {{- end -}}
@@ -37,6 +40,30 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
     {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. %s it first, which releases all of its clients' locks: %s" $kind $old.metadata.name $name $advice $command) -}}
   {{- end -}}
 {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Refuses to roll a running cluster whose table level is too low. The first new pod would never become ready beside the
+old ones, so the rollout would hang. Takes (dict "root" $ "old" STATEFULSET).
+*/}}
+{{- define "flomd.refuseOldCluster" -}}
+{{- $old := .old -}}
+{{- $ := .root -}}
+{{- $version := get $old.metadata.labels "helm.sh/chart" | trimPrefix (printf "%s-" $.Chart.Name) | regexFind "^[0-9]+([.][0-9]+){0,2}" -}}
+{{- $configMap := lookup "v1" "ConfigMap" $.Release.Namespace $old.metadata.name -}}
+{{- $config := dig "data" "application.yml" "" $configMap | fromYaml -}}
+{{- $env := dig "spec" "template" "spec" "containers" list $old | first | default dict | dig "env" list -}}
+{{- $cause := "" -}}
+{{- if semverCompare "<1.3.0" $version -}}
+  {{- $cause = printf "was installed with the chart %s" $version -}}
+{{- else -}}
+  {{- with include "flomd.tooLowMaxLevel" (dict "config" $config "env" $env) -}}
+    {{- $cause = printf "is held back by %s" . -}}
+  {{- end -}}
+{{- end -}}
+{{- with $cause -}}
+  {{- fail (printf "the running cluster %s %s, but a rolling upgrade needs 1.3.0 or later at table level 7 or above. Stop all nodes instead: upgrade with --set replicaCount=0, wait until all pods are gone, and upgrade with --set replicaCount=1. See src/docs/upgrading.md#from-a-release-before-130" $old.metadata.name .) -}}
 {{- end -}}
 {{- end -}}
 

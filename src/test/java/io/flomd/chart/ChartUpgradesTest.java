@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ChartUpgradesTest {
     static final String RELEASE_LABELS =
-            "{helm.sh/chart: flomd-0.1.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}";
+            "{helm.sh/chart: flomd-1.3.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}";
 
     @ParameterizedTest
     @ValueSource(strings = {Chart.DEFAULT, "host-network", "everything"})
@@ -89,7 +89,7 @@ class ChartUpgradesTest {
     @ValueSource(
             strings = {
                 "{}",
-                "{helm.sh/chart: flomd-0.1.0, app.kubernetes.io/instance: other, app.kubernetes.io/component: server}",
+                "{helm.sh/chart: flomd-1.3.0, app.kubernetes.io/instance: other, app.kubernetes.io/component: server}",
                 "{helm.sh/chart: flomd-console-1.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}",
                 "{helm.sh/chart: web-1.0, app.kubernetes.io/instance: flomd, app.kubernetes.io/component: server}"
             })
@@ -101,7 +101,7 @@ class ChartUpgradesTest {
 
     @Test
     void upgradeCheckIgnoresServersOfOtherSubcharts() {
-        String other = RELEASE_LABELS.replace("flomd-0.1.0", "reports-0.1.0");
+        String other = RELEASE_LABELS.replace("flomd-1.3.0", "reports-1.3.0");
         assertThat(Chart.renderValues(withOld("StatefulSet", "flomd-reports", other, "", "{}"))
                         .plain())
                 .containsKey("StatefulSet/flomd");

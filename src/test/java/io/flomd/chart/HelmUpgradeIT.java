@@ -24,13 +24,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 @Tag("release")
 class HelmUpgradeIT {
-    /** The last commit whose chart runs a standalone server as a Deployment. */
-    private static final String EARLIER = "3db6ca8";
-    /** The commit of the first release that supports clusters. Nodes of that release do not have table levels. */
-    private static final String FIRST = "b0aaaf1";
-    /** The last release whose chart always announces the host IP. */
-    private static final String ALWAYS_HOST_IP = "b342fa7";
+    /** The last release whose chart puts its Secrets into the manifest. Only its chart is used. */
+    private static final String SECRETS_IN_MANIFEST = "a51e15c";
+    /** The last release below table level 7. Only its chart is used. */
+    private static final String BELOW_TABLE_LEVEL_7 = "b342fa7";
 
+    private static final String UPGRADING = "src/docs/upgrading.md";
     private static final String OPTIONS = " --disable-openapi-validation ";
 
     @TempDir
@@ -53,63 +52,34 @@ class HelmUpgradeIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "--set cluster.enabled=true", "--set fullnameOverride=others"})
-    void requiresDeletingTheOldDeploymentBeforeUpgrading(String values) {
-        installEarlier("");
-
-        Run refused = command.shell("helm upgrade flomd helm/flomd" + OPTIONS + values);
-        assertThat(refused.status()).isNotZero();
-        assertThat(api.takeChanges()).noneMatch(change -> change.contains("StatefulSet"));
-        assertThat(api.objects()).containsKey("Deployment/flomd").doesNotContainKey("StatefulSet/flomd");
-
-        succeed(command(refused.output()));
-        succeed("helm upgrade flomd helm/flomd --reset-then-reuse-values" + OPTIONS + values);
-        assertThat(api.objects().keySet())
-                .noneMatch(name -> name.startsWith("Deployment/"))
-                .anyMatch(name -> name.startsWith("StatefulSet/"));
-    }
-
     /** The new chart must not change any immutable field of the StatefulSet. */
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "",
                 " --set cluster.enabled=true,cluster.storage=8Gi,cluster.storageClass=fast",
                 " -f EXAMPLES/host-network-cluster.yaml"
             })
-    void upgradesFromOlderChartVersionWithoutDeletingObjects(String options) {
+    void upgradesFromLatestReleaseWithoutDeletingObjects(String options) {
         String values = options.replace(
                 "EXAMPLES", folder.resolve("helm/flomd/examples").toString());
-        installEarlier(values);
-        succeed("helm upgrade flomd helm/flomd" + OPTIONS + values);
-        assertThat(api.takeChanges())
-                .contains("CHANGE StatefulSet/flomd")
-                .noneMatch(change -> change.startsWith("DELETE"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        Releases.OF_TABLE_LEVEL_5 + ", ''",
-        Releases.OF_TABLE_LEVEL_5 + ", --set cluster.enabled=true",
-        Releases.LATEST + ", ''",
-        Releases.LATEST + ", --set cluster.enabled=true"
-    })
-    void upgradesFromRecentReleaseWithoutDeletingObjects(String release, String values) {
-        installEarlier(release, values);
+        installEarlier(Releases.LATEST, values);
         succeed("helm upgrade flomd helm/flomd --reset-then-reuse-values --set-string image.tag=next" + OPTIONS);
         assertThat(api.takeChanges())
                 .contains("CHANGE StatefulSet/flomd")
                 .noneMatch(change -> change.startsWith("DELETE"));
     }
 
-    /**
-     * Nodes of the first release with cluster support cannot share a Raft log with nodes of later releases. All pods
-     * must therefore stop before the upgrade.
-     */
-    @Test
-    void upgradesFromIncompatibleReleaseByFirstStoppingAllPods() {
-        installEarlier(FIRST, " --set cluster.enabled=true --set cluster.secretName=nodes");
-        String commands = block("src/docs/upgrading-from-0.x.md", "replicaCount=0 --set-string image.tag=NEW-TAG");
+    @ParameterizedTest
+    @CsvSource({BELOW_TABLE_LEVEL_7 + ", auto", Releases.LATEST + ", 6"})
+    void upgradesClusterBelowTableLevel7OnlyByStoppingAllPods(String release, String maxLevel) {
+        installEarlier(release, "--set cluster.enabled=true,config.flom.cluster.max-level=" + maxLevel);
+        String unheld = OPTIONS + "--set config.flom.cluster.max-level=auto ";
+        assertThat(refusal("helm upgrade flomd helm/flomd --reset-then-reuse-values" + unheld))
+                .contains("--set replicaCount=0");
+
+        String commands = block(UPGRADING, "replicaCount=0 --set-string image.tag=NEW-TAG")
+                .replace(OPTIONS, unheld);
         int switchedOff = commands.indexOf("\n") + 1;
         succeed(commands.substring(0, switchedOff));
         assertThat(api.takeChanges())
@@ -121,7 +91,22 @@ class HelmUpgradeIT {
         assertThat(api.objects().get("StatefulSet/flomd").toString()).contains(":NEW-TAG");
     }
 
-    /** Certificates and firewalls of such a release may allow no other address. */
+    @Test
+    void keepsSecretsOfEarlierManifestOnceTheyAreMarked() {
+        installEarlier(SECRETS_IN_MANIFEST, "--set cluster.enabled=true,cluster.nodes=1");
+        Object tokens = api.objects().get("Secret/flomd-tokens").get("data");
+        Object nodes = api.objects().get("Secret/flomd-nodes").get("data");
+        assertThat(refusal("helm upgrade flomd helm/flomd --reset-then-reuse-values" + OPTIONS))
+                .contains("kubectl -n locks annotate secret flomd-");
+
+        succeed(block(UPGRADING, "resource-policy=keep"));
+        assertThat(api.takeChanges()).contains("CHANGE StatefulSet/flomd");
+        assertThat(api.objects().get("Secret/flomd-tokens")).containsEntry("data", tokens);
+        assertThat(api.objects().get("Secret/flomd-nodes")).containsEntry("data", nodes);
+        assertThat(succeed("helm get manifest flomd")).doesNotContain("kind: Secret");
+    }
+
+    /** Certificates and firewalls of an installation may allow no other address. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -133,7 +118,7 @@ class HelmUpgradeIT {
     void keepsAnnouncingHostIpAfterUpgrade(String values) {
         String old = folder.resolve("helm/flomd/examples/host-network.yaml").toString();
         String unmonitored = " --set serviceMonitor.enabled=false,prometheusRule.enabled=false";
-        installEarlier(ALWAYS_HOST_IP, "-f " + old + unmonitored);
+        installEarlier(Releases.LATEST, "-f " + old + unmonitored);
         for (int upgrade = 0; upgrade < 2; upgrade++) {
             assertThat(succeed("helm upgrade flomd helm/flomd" + OPTIONS + values.replace("OLD", old) + unmonitored))
                     .contains("Replies announce the host IP");
@@ -144,7 +129,7 @@ class HelmUpgradeIT {
     /** A script that installs the chart again, for example in a rebuilt cluster, must serve the same clients. */
     @Test
     void keepsAnnouncingHostIpAfterReinstallation() {
-        unpackChart(ALWAYS_HOST_IP);
+        unpackChart(Releases.LATEST);
         Path old = folder.resolve("helm/flomd/examples/host-network-cluster.yaml");
         assertThat(succeed("helm install flomd helm/flomd -f " + old + OPTIONS))
                 .contains("Replies announce the host IP");
@@ -181,10 +166,6 @@ class HelmUpgradeIT {
 
     private void unpackChart(String commit) {
         succeed("git -c safe.directory=\"$PWD\" archive " + commit + " helm/flomd | tar x -C " + folder);
-    }
-
-    private void installEarlier(String values) {
-        installEarlier(EARLIER, values);
     }
 
     private void installEarlier(String commit, String values) {
@@ -255,6 +236,14 @@ class HelmUpgradeIT {
                 .matcher(output);
         assertThat(command.find()).as(output).isTrue();
         return command.group();
+    }
+
+    /** Runs a command that must fail without changing anything, and returns its output. */
+    private String refusal(String line) {
+        Run run = command.shell(line);
+        assertThat(run.status()).as("%s%n%s", line, run.output()).isNotZero();
+        assertThat(api.takeChanges()).isEmpty();
+        return run.output();
     }
 
     private String succeed(String line) {

@@ -79,15 +79,11 @@ class SecretsTest {
                 .containsEntry("operator-token", "b2xk");
     }
 
-    /**
-     * The Secret must stay in the manifest to keep rollbacks working. Helm 3 cannot roll back if an object of the
-     * target revision exists in the cluster but is missing from the current revision.
-     */
     @Test
-    void preservesSecretCreatedByOlderChartVersion() {
-        RenderedChart chart = renderInCluster("", tokens("other: annotation", "operator-token: b2xk"));
-        assertThat(hooks(chart)).containsExactly("flomd-tokens null");
-        assertThat(text(chart, "flomd-tokens", "operator-token")).isEqualTo("old");
+    void refusesUpgradeThatWouldDeleteSecretOfEarlierManifest() {
+        assertThatThrownBy(() -> renderInCluster("", tokens("other: annotation", "operator-token: b2xk")))
+                .hasMessageContaining("this upgrade would delete it")
+                .hasMessageContaining("kubectl -n locking annotate secret flomd-tokens helm.sh/resource-policy=keep");
     }
 
     @Test
@@ -115,7 +111,7 @@ class SecretsTest {
     }
 
     private static String tokens(String annotation, String data) {
-        return "flomd-tokens: {metadata: {labels: {app.kubernetes.io/instance: flomd}, annotations: {meta.helm.sh/release-name: flomd, %s}}, data: {%s}}"
+        return "flomd-tokens: {metadata: {name: flomd-tokens, namespace: locking, labels: {app.kubernetes.io/instance: flomd}, annotations: {meta.helm.sh/release-name: flomd, %s}}, data: {%s}}"
                 .formatted(annotation, data);
     }
 
