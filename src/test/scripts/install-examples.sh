@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Installs every example of the chart, upgrades every example of recent releases, and tests evictions and the
+# Installs every example of the chart, upgrades every example of the latest release, and tests evictions and the
 # documented upgrade steps. It sets the status of pods itself, so it needs an API server without kubelets.
 # Usage: src/test/scripts/kubernetes-api.sh src/test/scripts/install-examples.sh [CRD_DIRECTORY]
 # CRD_DIRECTORY holds the CustomResourceDefinitions of cert-manager and the Prometheus Operator. Without it, the API
 # server accepts any content in their objects.
 set -euo pipefail
-# Each release is given as COMMIT:TABLE_LEVEL. The upgrade guide is written for the last one.
-releases=(72a7151:5 b342fa7:6)
+# The latest release and its table level.
+earlier_commit=7d5adb1 earlier_level=7
 definitions=${1:+$(realpath "$1")}
 cd "$(dirname "$0")/../../.."
 nodes=$(kubectl get nodes -o name)
@@ -26,13 +26,6 @@ follow() {
     local commands
     commands=$(src/test/scripts/page-block.sh "$@")
     eval "$commands"
-}
-
-# Runs the first step of the upgrade guide, for a release with the table level $1.
-upgrade_and_hold() {
-    local commands documented=max-level=${releases[-1]#*:}
-    commands=$(src/test/scripts/page-block.sh src/docs/upgrading.md "$documented")
-    eval "${commands/$documented/max-level=$1}"
 }
 
 # Defines the kind $2 in the API group $1.
@@ -107,33 +100,30 @@ for values in helm/flomd/examples/*.yaml; do
 done
 
 export TAG=next
-for release in "${releases[@]}"; do
-    earlier_commit=${release%:*} earlier_level=${release#*:}
-    git -c safe.directory="$PWD" archive --prefix="$earlier_commit/" "$earlier_commit" helm/flomd | tar x -C "$work"
-    earlier=$work/$earlier_commit/helm/flomd
+git -c safe.directory="$PWD" archive --prefix="$earlier_commit/" "$earlier_commit" helm/flomd | tar x -C "$work"
+earlier=$work/$earlier_commit/helm/flomd
 
-    for nodes in 1 3; do
-        install "rollback-$earlier_commit-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes"
-        before=$(settings; secrets)
-        upgrade_and_hold "$earlier_level"
-        settings | grep "max-level: $earlier_level"
-        helm rollback flomd
-        [ "$(settings; secrets)" = "$before" ]
-        upgrade_and_hold "$earlier_level"
-        follow src/docs/upgrading.md max-level=auto
-        settings | grep 'max-level: auto'
-        passed "the upgrade steps and the rollback apply to $earlier_commit with cluster.nodes=$nodes"
-    done
+for nodes in 1 3; do
+    install "rollback-$earlier_commit-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes"
+    before=$(settings; secrets)
+    follow src/docs/upgrading.md "max-level=$earlier_level"
+    settings | grep "max-level: $earlier_level"
+    helm rollback flomd
+    [ "$(settings; secrets)" = "$before" ]
+    follow src/docs/upgrading.md "max-level=$earlier_level"
+    follow src/docs/upgrading.md max-level=auto
+    settings | grep 'max-level: auto'
+    passed "the upgrade steps and the rollback apply to $earlier_commit with cluster.nodes=$nodes"
+done
 
-    for values in "$earlier/values.yaml" "$earlier"/examples/*.yaml; do
-        name=$(basename "$values" .yaml)
-        install "earlier-$earlier_commit-$name" "$earlier" -f "$values"
-        before=$(secrets)
-        helm upgrade flomd helm/flomd --reuse-values
-        helm rollback flomd 1
-        helm upgrade flomd helm/flomd -f "$values"
-        [ "$(secrets)" = "$before" ]
-        helm uninstall flomd
-        passed "$name of $earlier_commit upgrades and rolls back"
-    done
+for values in "$earlier/values.yaml" "$earlier"/examples/*.yaml; do
+    name=$(basename "$values" .yaml)
+    install "earlier-$earlier_commit-$name" "$earlier" -f "$values"
+    before=$(secrets)
+    helm upgrade flomd helm/flomd --reuse-values
+    helm rollback flomd 1
+    helm upgrade flomd helm/flomd -f "$values"
+    [ "$(secrets)" = "$before" ]
+    helm uninstall flomd
+    passed "$name of $earlier_commit upgrades and rolls back"
 done

@@ -2,15 +2,14 @@
 # Tests upgrades and rollbacks of the chart on the current kubectl cluster, using the helm on the PATH. Run it with both
 # Helm 3 and Helm 4.
 # Usage: src/test/scripts/upgrade-kubernetes.sh REPOSITORY EARLIER_TAG TAG [SCENARIO...]
-# EARLIER_TAG is an image of the latest release, and TAG is an image of the current source. To start from another
-# release, set EARLIER_RELEASE to its COMMIT:TABLE_LEVEL, such as 72a7151:5 for 1.1.0.
+# EARLIER_TAG is an image of the latest release, and TAG is an image of the current source.
 # The scenarios are single, node, cluster, secrets and majority. By default, all of them run, each in a namespace that
 # the script creates and deletes.
 set -euo pipefail
 repository=$1 earlier_tag=$2 tag=$3
 shift 3
-release=${EARLIER_RELEASE:-b342fa7:6}
-earlier_commit=${release%:*} earlier_level=${release#*:}
+# The latest release and its table level.
+earlier_commit=7d5adb1 earlier_level=7
 [ $# != 0 ] || set -- single node cluster secrets majority
 root=$(realpath "$(dirname "$0")/../../..")
 namespace=upgrades-$$
@@ -110,7 +109,6 @@ cluster() {
     upgrade_nodes 3
     # The pods keep the earlier image, and are replaced together when the node secret changes.
     upgrade --set updateStrategy.type=OnDelete
-    follow src/docs/upgrading-from-0.x.md 'resource-policy=keep'
     rotate_and_roll_back
     held
 }

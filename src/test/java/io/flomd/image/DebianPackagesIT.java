@@ -13,15 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the life cycle of the Debian packages in a container, from installation to purge. */
@@ -30,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DebianPackagesIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String INSTALL = "apt-get install -q -y --no-install-recommends ";
-    /** The last release whose package installed a server that keeps its locks in memory. */
-    private static final String RELEASE_WITHOUT_STORAGE = "14b7b1b";
+    /** Identifies the step of the upgrade guide that holds the table level of the latest release. */
+    private static final String HOLD = "MAXLEVEL=" + Releases.LATEST_TABLE_LEVEL;
 
     private static final String LOG = "until journalctl -u flomd | grep 'survive a restart'; do sleep 0.1; done";
 
@@ -118,18 +115,14 @@ class DebianPackagesIT {
         assertThat(run("find / -xdev -name '*flom*' -not -path '/srv/*'")).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {RELEASE_WITHOUT_STORAGE, Releases.OF_TABLE_LEVEL_5, Releases.LATEST})
-    void upgradeKeepsSettingsAndLocks(String release) throws IOException {
+    @Test
+    void upgradeKeepsSettingsAndLocks() throws IOException {
         SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
         for (String name : List.of("flom.deb", "flomd.deb")) {
-            Files.copy(OtherBuilds.earlierPackage(release, name), shared.resolve("released-" + name));
+            Files.copy(OtherBuilds.earlierPackage(Releases.LATEST, name), shared.resolve("released-" + name));
         }
         host = new DebianHost(shared);
         run(INSTALL + "/srv/released-flomd.deb /srv/released-flom.deb");
-        if (release.equals(RELEASE_WITHOUT_STORAGE)) {
-            run(NODE + "systemctl restart flomd");
-        }
         run("flom -r /kept --take=1h");
         // dpkg may add a file such as application.yml.dpkg-dist, which the service does not read.
         String list = "ls /etc/flomd/*.yml";
@@ -150,21 +143,13 @@ class DebianPackagesIT {
     }
 
     /** The package installs a single server, whereas the chart runs a single server as a cluster of one node. */
-    static Stream<Arguments> upgrades() {
-        return Stream.of(false, true)
-                .flatMap(cluster -> Stream.of(
-                        Arguments.of(Releases.OF_TABLE_LEVEL_5, 5, cluster),
-                        Arguments.of(Releases.LATEST, Releases.LATEST_TABLE_LEVEL, cluster)));
-    }
-
     @ParameterizedTest
-    @MethodSource("upgrades")
-    void upgradeStepsKeepARollbackPossibleUntilTheyAreFinished(String release, int tableLevel, boolean cluster)
-            throws IOException {
+    @ValueSource(booleans = {false, true})
+    void upgradeStepsKeepARollbackPossibleUntilTheyAreFinished(boolean cluster) throws IOException {
         SystemRequirements.requireNamespaces("apt-get", "debootstrap", "dpkg-deb", "nsenter", "systemd-nspawn");
         for (String name : List.of("flom.deb", "flomd.deb")) {
             Files.copy(
-                    OtherBuilds.earlierPackage(release, name),
+                    OtherBuilds.earlierPackage(Releases.LATEST, name),
                     Files.createDirectories(shared.resolve("old")).resolve(name));
             Files.move(
                     shared.resolve(name),
@@ -179,30 +164,22 @@ class DebianPackagesIT {
         }
         run("flom -r /before --take=1h");
 
-        upgradeAndHold(tableLevel);
+        followUpgradeStep(HOLD);
         run("flom -r /after --take=1h && flom -r /kept --keep=1h -- true");
-        // With a period of a day, flom would add a warning after 23:00.
-        String job = "flom -r /minutely --once-per=minute -- echo ran";
-        if (tableLevel < 6) {
-            assertThat(host.run(job).output()).contains("flom.cluster.max-level");
-        } else {
-            assertThat(run("flom -r /batch --run-id=first -- echo ran")).isEqualTo("ran");
-        }
+        String batch = "flom -r /batch --run-id=first -- echo ran";
+        assertThat(run(batch)).isEqualTo("ran");
 
         followUpgradeStep("--allow-downgrades");
         requireLocksHeldBy("old");
-        if (tableLevel >= 6) {
-            assertThat(run("flom -r /batch --run-id=first -- echo ran"))
-                    .as("the run outlives the rollback")
-                    .isEmpty();
-        }
+        assertThat(run(batch)).as("the run outlives the rollback").isEmpty();
 
-        upgradeAndHold(tableLevel);
+        followUpgradeStep(HOLD);
         followUpgradeStep("sed -i");
-        assertThat(run(job)).isEqualTo("ran");
+        // With a period of a day, flom would add a warning after 23:00.
+        assertThat(run("flom -r /minutely --once-per=minute -- echo ran")).isEqualTo("ran");
 
         followUpgradeStep("--allow-downgrades");
-        if (tableLevel < LockTable.NEWEST_LEVEL) {
+        if (Releases.LATEST_TABLE_LEVEL < LockTable.NEWEST_LEVEL) {
             assertThat(run("until journalctl -u flomd | grep -q status=70; do sleep 1; done; journalctl -u flomd"))
                     .contains(
                             "start this node with flomd " + run("dpkg-deb --field /srv/new/flomd.deb Version"),
@@ -213,12 +190,6 @@ class DebianPackagesIT {
         }
         run(INSTALL + "-o Dpkg::Options::=--force-confold /srv/new/flomd.deb /srv/new/flom.deb");
         requireLocksHeldBy("new");
-    }
-
-    /** Follows the first step of the upgrade guide, which is written for the table level of the latest release. */
-    private void upgradeAndHold(int tableLevel) {
-        String documented = "MAXLEVEL=" + Releases.LATEST_TABLE_LEVEL;
-        run(upgradeStep(documented).replace(documented, "MAXLEVEL=" + tableLevel));
     }
 
     private void followUpgradeStep(String text) {
