@@ -112,6 +112,10 @@ class SettingSchemaTest {
 
     private static String type(FlomKey key) {
         Matcher range = WHOLE.matcher(key.allowed());
+        if (range.matches() && key.name().toString().equals("flom.cluster.max-level")) {
+            // The chart's templates refuse a table level that is too low, because only they can name the upgrade steps.
+            return "{\"allOf\": [%s], \"maximum\": %s}".formatted(reference(kind(key)), range.group(3));
+        }
         return range.matches()
                 ? "{\"allOf\": [%s], \"minimum\": %s, \"maximum\": %s}"
                         .formatted(reference(kind(key)), range.group(2), range.group(3))
