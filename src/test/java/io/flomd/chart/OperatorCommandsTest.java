@@ -70,10 +70,8 @@ class OperatorCommandsTest {
     /** If the command did not set the new tag, Helm would reuse the previous tag and start the old release again. */
     @Test
     void documentedUpgradeCommandSetsTheNewImageTag() {
-        assertThat(commands)
-                .filteredOn(block -> block.contains("delete deployment") && block.contains("helm upgrade"))
-                .isNotEmpty()
-                .allMatch(block -> block.contains("image.tag=NEW-TAG"));
+        assertThat(PageBlocks.with("replicaCount=0", PAGES.resolve("upgrading.md")))
+                .contains("image.tag=NEW-TAG");
     }
 
     /** Without {@code --wait}, Helm returns before the pod exists, and {@code helm test} fails. */
