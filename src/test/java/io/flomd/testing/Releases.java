@@ -8,8 +8,5 @@ public final class Releases {
     /** The highest table level of the latest release. The current build supports the same one or a higher one. */
     public static final int LATEST_TABLE_LEVEL = 7;
 
-    /** The commit of 1.1.0, the last release without promises and scheduled jobs. */
-    public static final String OF_TABLE_LEVEL_5 = "72a7151";
-
     private Releases() {}
 }
