@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.flomd.access.AccessRules;
 import io.flomd.resource.JobMessage;
 import io.flomd.server.TestServer;
 import io.flomd.server.TlsTestServer;
+import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.TableLimit;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;
 import io.flomd.wire.FlomMessage;
@@ -14,6 +17,7 @@ import io.flomd.wire.ReturnCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +52,21 @@ class OutdatedServerTest extends ClientFixture {
                     .withThrowableThat()
                     .withMessageContaining(REMEDY);
             assertThat(held()).isEmpty();
+        }
+    }
+
+    @Test
+    void doesNotSuggestUpgradeIfServerGivesAnotherReason() {
+        AccessRules rules = AccessRules.of(List.of("deny what=lock"));
+        try (TestServer denying =
+                        new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 1), rules, (command, effects) -> {});
+                FlomClient client = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(
+                                "127.0.0.1", denying.address().getPort()))
+                        .lease(LIMIT)
+                        .build())) {
+            assertThatThrownBy(() -> client.acquire(A.withReason("hotfix")))
+                    .hasMessageContaining("access rule")
+                    .hasMessageNotContaining(REMEDY);
         }
     }
 
