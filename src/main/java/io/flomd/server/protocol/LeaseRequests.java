@@ -248,7 +248,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
     private void open(LeaseKey lease, LockRequest request, LeaseRequestAttributes attributes, long ttlMillis) {
         Verdict refusal = requests.admission.ofOpening(subject, lease);
         if (refusal != null) {
-            turnAway(refusal, 0, false);
+            turnAway(refusal, 0);
         } else if (attributes.isDetached()) {
             submit(lease, ReplyKind.STATE, open -> open.openOrShorten(info(request), Duration.ofMillis(ttlMillis)));
         } else {
@@ -279,11 +279,11 @@ final class LeaseRequests implements LockEffect.SessionHandler {
                     .onLeaseRequest(conversation.client(), lease.session(), number, wanted, request.traceparent());
             submit(lease, ReplyKind.STATE, open -> open.acquire(number, wanted, admitted.times()));
         } else {
-            turnAway(verdict, number, wanted.compound() != null);
+            turnAway(verdict, number);
         }
     }
 
-    private void turnAway(Verdict verdict, long number, boolean isCompound) {
+    private void turnAway(Verdict verdict, long number) {
         if (verdict instanceof Verdict.TokenRemoved) {
             requests.removedToken.turnAway(number);
         } else {
