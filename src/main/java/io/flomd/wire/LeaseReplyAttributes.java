@@ -60,6 +60,9 @@ public record LeaseReplyAttributes(
     /** The beginning of the reason for a refusal at a limit of the lock table. */
     public static final String LIMIT_PREFIX = "the limit flom.locking.";
 
+    /** The reason for a refusal by an access rule. */
+    public static final String DENIED = "an access rule denies it (flom.access.rules)";
+
     /** The reason for refusing a lock that no client has received yet. */
     public static final String SET_ASIDE = "it is set aside for an earlier request for several locks";
 

@@ -56,7 +56,7 @@ class OutdatedServerTest extends ClientFixture {
     }
 
     @Test
-    void doesNotSuggestUpgradeIfServerGivesAnotherReason() {
+    void doesNotSuggestUpgradeIfAccessRuleDeniesRequestWithOptions() {
         AccessRules rules = AccessRules.of(List.of("deny what=lock"));
         try (TestServer denying =
                         new TestServer(LockLimits.INITIAL.with(TableLimit.LEASES, 1), rules, (command, effects) -> {});

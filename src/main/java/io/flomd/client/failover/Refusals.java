@@ -299,10 +299,11 @@ public final class Refusals {
         if (!Internals.hasOptions(request)) {
             return refusedName(request.resource());
         }
-        return why == null
-                ? refusedName(request.resource()) + "; if the server is too old for the options of this request, "
-                        + UPGRADE
-                : why;
+        if (LeaseReplyAttributes.DENIED.equals(why)) {
+            return LeaseReplyAttributes.DENIED;
+        }
+        return (why == null ? refusedName(request.resource()) : why)
+                + "; if the server is too old for the options of this request, " + UPGRADE;
     }
 
     /** Explains why a server may reject a well-formed name: its access rules or one of its limits. */

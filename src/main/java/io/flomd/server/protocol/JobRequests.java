@@ -53,7 +53,7 @@ final class JobRequests {
     }
 
     private static String describe(Verdict refusal) {
-        return refusal instanceof Verdict.TokenRemoved ? Verdict.TokenRemoved.REASON : LeaseAnswers.DENIED;
+        return refusal instanceof Verdict.TokenRemoved ? Verdict.TokenRemoved.REASON : LeaseReplyAttributes.DENIED;
     }
 
     /** Returns the answer to the oldest message, which the engine has now applied. */

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes answers and notifications about a lease. */
 final class LeaseAnswers {
-    static final String DENIED = "an access rule denies it (flom.access.rules)";
 
     /**
      * Maximum length of a reason, in characters. The limit keeps an answer within the 1,023 bytes that clients read per
@@ -108,7 +107,7 @@ final class LeaseAnswers {
         if (verdict instanceof Verdict.Invalid invalid) {
             return badValue(request, RequestValidator.error(invalid.parameter(), invalid.value(), invalid.allowed()));
         }
-        return verdict instanceof Verdict.Denied ? badName(request, DENIED) : retired(request);
+        return verdict instanceof Verdict.Denied ? badName(request, LeaseReplyAttributes.DENIED) : retired(request);
     }
 
     /** Encodes the notification that a compound request was granted all its locks, with their remaining hold time. */

@@ -159,7 +159,7 @@ public final class LockAnswers {
         String refused = MeterNames.of(LeaseStatus.REFUSED);
         if (verdict instanceof Verdict.Denied) {
             // Without a state attribute, the client would conclude that this server has no compound requests.
-            return isCompound ? refusedOptions(refused, LeaseAnswers.DENIED) : invalidName(null, 0);
+            return isCompound ? refusedOptions(refused, LeaseReplyAttributes.DENIED) : invalidName(null, 0);
         }
         return retired(withReason);
     }
