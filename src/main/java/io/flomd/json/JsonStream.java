@@ -11,13 +11,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads a JSON document with Gson, within limits. A caller walks through the outer objects and arrays of a long
  * document with {@link #hasNext}, and reads each small value inside them with one call. Not thread-safe.
  *
- * <p>Every method throws an {@link InvalidJsonException} if the text is not the expected JSON or exceeds a limit. Any
- * other {@link IOException} means that the text has not arrived completely.
+ * <p>Every method throws an {@link IOException} if the text is incomplete or not the expected JSON, and a
+ * {@link JsonTooLongException} if a value is too long.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
@@ -25,6 +27,9 @@ public final class JsonStream {
     static final int MAX_DEPTH = 32;
     /** The maximum number of characters of a value that is read into memory as a whole. */
     static final int MAX_VALUE_LENGTH = 1 << 20;
+
+    /** Gson reveals its position only as a part of its description. */
+    private static final Pattern POSITION = Pattern.compile(" at line \\d+ column \\d+");
 
     private final ValueLimit text;
     private final JsonReader json;
@@ -124,8 +129,11 @@ public final class JsonStream {
             if (text.hasEnded()) {
                 throw new IOException("the JSON text is incomplete", e);
             }
-            throw new InvalidJsonException(
-                    "it is not the expected JSON, or is nested more than " + MAX_DEPTH + " levels deep", e);
+            String problem = String.valueOf(e.getMessage()).startsWith("Nesting limit")
+                    ? "the JSON text is nested more than " + MAX_DEPTH + " levels deep"
+                    : "unexpected or invalid JSON";
+            Matcher position = POSITION.matcher(json.toString());
+            throw new IOException(problem + (position.find() ? position.group() : ""), e);
         }
     }
 }

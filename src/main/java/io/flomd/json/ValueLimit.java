@@ -32,7 +32,7 @@ final class ValueLimit extends Reader {
     public int read(char[] buffer, int offset, int length) throws IOException {
         int count = in.read(buffer, offset, Math.min(length, Math.max(left, 1)));
         if (count > left) {
-            throw new InvalidJsonException("a JSON value is longer than the limit of " + max + " characters", null);
+            throw new JsonTooLongException(max);
         }
         hasEnded = count < 0;
         left -= Math.max(count, 0);

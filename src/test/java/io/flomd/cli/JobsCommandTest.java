@@ -69,6 +69,7 @@ class JobsCommandTest {
                         READY,
                         "200 {\"items\":[",
                         "502 down",
+                        "200 <html>Maintenance</html>",
                         "200 {\"ready\":false}",
                         READY,
                         NO_JOBS))
@@ -97,8 +98,7 @@ class JobsCommandTest {
         "401 {}, requires a token",
         "404 {}, upgrade the server to flomd 1.3.0 or later",
         "200 {\"items\":[]}, upgrade the server to flomd 1.3.0 or later",
-        "200 {\"total\":0}, has no list of jobs",
-        "200 <html>, it is not the expected JSON"
+        "200 {\"total\":0}, has no list of jobs"
     })
     void doesNotWaitAfterARefusal(String response, String message) {
         CommandRun run = check("--progress=yes", READY, response);

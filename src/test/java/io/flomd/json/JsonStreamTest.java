@@ -80,7 +80,7 @@ class JsonStreamTest {
                 .isNotEmpty();
         assertThatIOException()
                 .isThrownBy(() -> JsonStream.parseObject(objectOfLength(JsonStream.MAX_VALUE_LENGTH + 1)))
-                .isInstanceOf(InvalidJsonException.class)
+                .isInstanceOf(JsonTooLongException.class)
                 .withMessage("a JSON value is longer than the limit of 1048576 characters");
     }
 
@@ -95,7 +95,7 @@ class JsonStreamTest {
             assertThat(json.readObject()).hasToString(longest);
         }
         assertThat(json.hasNext()).isTrue();
-        assertThatIOException().isThrownBy(json::readObject).isInstanceOf(InvalidJsonException.class);
+        assertThatIOException().isThrownBy(json::readObject).isInstanceOf(JsonTooLongException.class);
     }
 
     @Test
@@ -112,7 +112,7 @@ class JsonStreamTest {
             assertThatIOException()
                     .as(invalid)
                     .isThrownBy(() -> JsonStream.parseObject(invalid))
-                    .isInstanceOf(InvalidJsonException.class);
+                    .withMessageMatching("unexpected or invalid JSON at line 1 column \\d");
         }
     }
 

@@ -3,9 +3,9 @@ package io.flomd.cli.service;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitCase;
 import io.flomd.http.HttpCall;
-import io.flomd.json.InvalidJsonException;
 import io.flomd.json.JsonObject;
 import io.flomd.json.JsonStream;
+import io.flomd.json.JsonTooLongException;
 import io.flomd.text.TimeWithUnit;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -148,10 +148,10 @@ public record JobList(ServiceHttp http, boolean onlyFailing) {
         }
         try (Reader text = new InputStreamReader(answer.requireOk().body(), StandardCharsets.UTF_8)) {
             return body.read(new JsonStream(text));
-        } catch (InvalidJsonException e) {
+        } catch (JsonTooLongException e) {
             throw answer.unreadable(e);
         } catch (IOException e) {
-            // The server may have stopped in the middle of its response.
+            // The server may have stopped in the middle of its response, or a proxy may answer in its place.
             throw answer.unreadable(e).asNoServer(http.settings().status(ExitCase.NO_SERVER));
         }
     }
