@@ -392,7 +392,7 @@ def a_job_says_why_it_cannot_run(stage: Stage) -> None:
         assert str(*options.values()) in caller.expect("error")["message"]
     stage.proxy.once("job/check", respond(200, '{"state": "late", "detail": "the period ended"}'), NO_ROUTE)
     caller.fail("UnavailableError", "the period ended")
-    caller.fail("RefusedError", "upgrade the server to flomd 1.3.0 or later")
+    caller.fail("RefusedError", "scheduled jobs over HTTP; check the URL, or upgrade the server to flomd 1.3.0")
     assert outcomes(stage) == []
 
 

@@ -190,8 +190,10 @@ function lackOf(method, path, status, { held, type, parameter }) {
     const isIncomplete = method === 'PUT' && !path && !held;
     return isIncomplete ? `the server does not list the locks of a renewed lease; ${UPGRADE}` : undefined;
   }
-  if (String(type).endsWith(':no-such-route'))
-    return `the server has no route /api/v1/lease${path}; check the URL, or ${UPGRADE}`;
+  if (String(type).endsWith(':no-such-route')) {
+    const feature = path.startsWith('/job/') ? 'scheduled jobs' : 'leases';
+    return `the server does not offer ${feature} over HTTP; check the URL, or ${UPGRADE}`;
+  }
   // The library sets these parameters itself, so their values are valid.
   if (parameter === 'kind' || parameter === 'owner') return `the server lacks the parameter '${parameter}'; ${UPGRADE}`;
   return undefined;

@@ -273,7 +273,8 @@ def _lack(method: str, path: str, status: int, answer: Json) -> str | None:
         is_incomplete = method == "PUT" and not path and "held" not in answer
         return f"the server does not list the locks of a renewed lease; {UPGRADE}" if is_incomplete else None
     if str(answer.get("type")).endswith(":no-such-route"):
-        return f"the server has no route /api/v1/lease{path}; check the URL, or {UPGRADE}"
+        feature = "scheduled jobs" if path.startswith("/job/") else "leases"
+        return f"the server does not offer {feature} over HTTP; check the URL, or {UPGRADE}"
     # The library sets these parameters itself, so their values are valid.
     if (parameter := answer.get("parameter")) in ("kind", "owner"):
         return f"the server lacks the parameter '{parameter}'; {UPGRADE}"
