@@ -180,7 +180,9 @@ class DebianPackagesIT {
 
         followUpgradeStep("--allow-downgrades");
         if (Releases.LATEST_TABLE_LEVEL < LockTable.NEWEST_LEVEL) {
-            assertThat(run("until journalctl -u flomd | grep -q status=70; do sleep 1; done; journalctl -u flomd"))
+            assertThat(
+                            run(
+                                    "until journalctl -u flomd | grep -q 'or a later release'; do sleep 1; done; journalctl -u flomd"))
                     .contains(
                             "start this node with flomd " + run("dpkg-deb --field /srv/new/flomd.deb Version"),
                             "or a later release");

@@ -39,8 +39,8 @@ class RollingUpgradeIT {
     private static final Duration HOLD = Duration.ofMillis(100);
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    /** The exit status of flomd after a fatal error. */
-    private static final int FATAL_ERROR_STATUS = 70;
+    /** The exit status of flomd if it refuses to start, as with a snapshot of a later release. */
+    private static final int REFUSED_START_STATUS = 1;
 
     /** Long timeouts, because other tests run in parallel and may stall a node for a while. */
     private static final String[] PATIENT = {"--flom.cluster.node-lease=20s", "--flom.cluster.election-timeout=5s"};
@@ -164,11 +164,16 @@ class RollingUpgradeIT {
 
     private void requireThatRollbackFails(String name) {
         List<String> others = nodes.others(name);
+        await("a snapshot after the rise")
+                .atMost(LIMIT)
+                .until(() -> nodes.log(name)
+                        .split("now at level " + NextRelease.LEVEL, 2)[1]
+                        .contains("saved a snapshot"));
         steady.forget(others);
         nodes.stop(name);
         install(name, present);
         nodes.start(name);
-        assertThat(nodes.awaitEnd(name)).as(() -> nodes.log(name)).isEqualTo(FATAL_ERROR_STATUS);
+        assertThat(nodes.awaitEnd(name)).as(() -> nodes.log(name)).isEqualTo(REFUSED_START_STATUS);
         assertThat(nodes.log(name)).contains("start this node with flomd " + NextRelease.VERSION);
         requireUndisturbed(others);
     }
