@@ -25,33 +25,33 @@ class ClientSimulationTest {
 
     enum Fault {
         LEASE_COUNTED_FROM_THE_ANSWER(
-                632, "client/lease/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
+                699, "client/lease/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
         LEASE_ENDED_WHILE_HOLDERS_STOP(
-                278, "client/lease/AbandonedLeases", "onWorkEnded", "allMatch", "true", "that has ended"),
+                329, "client/lease/AbandonedLeases", "onWorkEnded", "allMatch", "true", "that has ended"),
         ONE_LONG_ATTEMPT(
-                348, "client/failover/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
-        LATE_ANSWERS_IGNORED(813, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
+                431, "client/failover/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
+        LATE_ANSWERS_IGNORED(1366, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
         NO_WAIT_FOR_A_SERVER(0, "client/failover/Patience", "of", "mayWait", "false", "has given up"),
         PROMISE_CONFIRMED_BUT_STILL_TRUSTED(
-                556,
+                564,
                 "client/lease/LeaseValidity",
                 "untilNanos",
                 "untilNanos",
                 "(heard > 0 ? trust.confirmedNanos() + 90_000_000_000L : $)",
                 "that has ended"),
-        PROMISE_TO_LEASE_NOT_HONOURED(272, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
+        PROMISE_TO_LEASE_NOT_HONOURED(525, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
         RESUMPTION_TAKEN_AS_CONFIRMATION(
-                80, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "was released while"),
+                103, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "was released while"),
         LAST_NODE_PROMISES_NOTHING(
-                252, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
-        CONNECTION_COUNTED_FROM_THE_ANSWER(125, SESSION, "onAnswer", "sentNanos", "nowNanos", "was released while"),
-        SOCKET_CLOSED_WHILE_HOLDERS_STOP(36, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
-        PROMISE_TRUSTED_AFTER_RESUMPTION(451, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
-        RELEASES_NOT_REPEATED(57, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
-        SESSION_ENDED_WHILE_ONE_JOB_STOPS(476, SESSION, "onWorkEnded", "isEmpty", "true", "was released while"),
-        LATE_RELEASE_DROPPED(5, SESSION, "claimSearch", "isSearching", "true", "stays taken"),
+                303, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
+        CONNECTION_COUNTED_FROM_THE_ANSWER(130, SESSION, "onAnswer", "sentNanos", "nowNanos", "was released while"),
+        SOCKET_CLOSED_WHILE_HOLDERS_STOP(52, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
+        PROMISE_TRUSTED_AFTER_RESUMPTION(704, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
+        RELEASES_NOT_REPEATED(213, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
+        SESSION_ENDED_WHILE_ONE_JOB_STOPS(52, SESSION, "onWorkEnded", "isEmpty", "true", "was released while"),
+        LATE_RELEASE_DROPPED(23, SESSION, "claimSearch", "isSearching", "true", "stays taken"),
         REQUESTS_NOT_SENT_AGAIN(
-                102, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
+                180, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 
         /**
          * The seed at which the search begins. A change to the simulation makes the search longer, but does not fail
