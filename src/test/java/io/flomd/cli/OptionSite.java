@@ -103,7 +103,8 @@ final class OptionSite implements AutoCloseable {
         requestsByToken.merge(exchange.getRequestHeaders().getFirst("Authorization"), request, String::concat);
         exchange.getResponseHeaders().set("Connection", "close");
         boolean isForJobList = exchange.getRequestURI().getPath().matches("/api/v1/(info|jobs)");
-        byte[] answer = (isForJobList ? "{\"ready\":true,\"items\":[]}" : "{}").getBytes(StandardCharsets.UTF_8);
+        byte[] answer =
+                (isForJobList ? "{\"ready\":true,\"items\":[],\"total\":0}" : "{}").getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(200, answer.length);
         exchange.getResponseBody().write(answer);
         exchange.close();
