@@ -11,15 +11,15 @@ global:
   storageClass: ""
 
 # -- Use 1 to run flomd, or 0 to stop all its pods. Higher values are rejected, because independent servers would grant
-# the same lock twice. For high availability, use `cluster.enabled`.
+# the same lock twice. For high availability, set `cluster.enabled` to true.
 replicaCount: 1
 
 cluster:
-  # -- Runs a Raft cluster, which stores its locks on persistent volumes.
-  enabled: false
-  # -- Number of pods. A cluster of 3, 5 or 7 tolerates 1, 2 or 3 failures. A single node keeps leases and counters
-  # across restarts.
-  nodes: 3
+  # -- If empty, one pod stores its locks on a persistent volume. `true` runs a Raft cluster, in which each pod has a
+  # volume. `false` runs one pod without a volume, which loses all locks when it restarts.
+  enabled: null
+  # -- Number of pods with `cluster.enabled: true`; 3 if empty. A cluster of 3, 5 or 7 tolerates 1, 2 or 3 failures.
+  nodes: null
   # -- TCP port for traffic between the pods.
   port: 28016
   # -- Secret whose `secret` key holds the nodes' shared secret (at least 16 characters). If empty, the chart generates
@@ -156,7 +156,7 @@ serviceAccount:
   annotations: {}
 
 # -- Resources of the pod. There is no CPU limit, because throttling delays every lock. The request covers a server
-# with a few thousand locks, and the limit allows 50,000, or half as many in a cluster. If you expect that many, raise
+# with a few thousand locks, and the limit allows 25,000, or twice as many in memory. If you expect that many, raise
 # the request too: under memory pressure, Kubernetes first evicts pods that use more than they request.
 resources:
   requests:
@@ -174,7 +174,7 @@ startupProbe:
   failureThreshold: 300
 
 livenessProbe:
-  # -- Seconds between liveness probes. Be generous, because clients lose locks in a restart.
+  # -- Seconds between liveness probes. Be generous, because a restart interrupts all clients.
   periodSeconds: 10
   # -- Timeout of each probe, in seconds.
   timeoutSeconds: 5
@@ -214,8 +214,8 @@ securityContext:
       - ALL
 
 podDisruptionBudget:
-  # -- Protects a single server from eviction, whether or not it is persistent. Draining its node then blocks until you
-  # delete the pod. A cluster of several pods always has a budget.
+  # -- Protects a single server from eviction. Draining its node then blocks until you delete the pod.
+  # A cluster of several pods always has a budget.
   enabled: false
   # -- Number of pods that may be evicted at once. With several pods, 0 is treated as 1, and a majority must remain.
   maxUnavailable: 0
@@ -350,3 +350,6 @@ podAnnotations: {}
 tests:
   # -- Milliseconds that `helm test` waits for its lock.
   timeout: 10000
+
+# -- Lets the chart detect that `--reuse-values` has kept the defaults of an earlier chart. Do not set it.
+defaultsVersion: 2

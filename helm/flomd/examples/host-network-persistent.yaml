@@ -1,4 +1,4 @@
-# A persistent single server with host networking. External clients discover it by multicast.
+# A cluster of one node with host networking. External clients discover it by multicast.
 cluster:
   enabled: true
   nodes: 1

@@ -1,5 +1,4 @@
-# A single server in memory with host networking. External clients discover it by multicast.
-# A restart loses its locks, so prefer host-network-persistent.yaml for a new release.
+# A single server with host networking. External clients discover it by multicast.
 discovery:
   mode: hostNetwork
   # Give the clients the same name, as ServiceName in flom.conf.

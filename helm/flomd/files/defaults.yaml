@@ -3,8 +3,8 @@ global.imageRegistry: ''
 global.imagePullSecrets: []
 global.storageClass: ''
 replicaCount: 1
-cluster.enabled: false
-cluster.nodes: 3
+cluster.enabled: null
+cluster.nodes: null
 cluster.port: 28016
 cluster.secretName: ''
 cluster.majorityWaitSeconds: 3600
@@ -138,3 +138,4 @@ annotations: {}
 podLabels: {}
 podAnnotations: {}
 tests.timeout: 10000
+defaultsVersion: 2

@@ -38,14 +38,14 @@
 {{- $cluster := dict -}}
 {{- if .Values.cluster.enabled -}}
 {{- $members := list -}}
-{{- range $i := until (int .Values.cluster.nodes) -}}
+{{- range $i := until (include "flomd.nodes" . | int) -}}
 {{- $members = append $members (printf "%s-%d=%s-%d.%s-nodes.%s.svc.%s" $name $i $name $i $name $.Release.Namespace $.Values.clusterDomain) -}}
 {{- end -}}
 {{- $cluster = dict
     "members" $members
     "port" (int .Values.cluster.port)
     "listen-address" (ternary (printf "${%s}" (include "flomd.hostIpVariable" .)) "0.0.0.0" (eq .Values.discovery.mode "hostNetwork"))
-    "data-directory" "/var/lib/flomd/node" -}}
+    "data-directory" (include "flomd.dataDirectory" .) -}}
 {{- end -}}
 {{- $tls := dict -}}
 {{- if include "flomd.tlsSecret" . -}}
@@ -150,6 +150,18 @@ Flattens nested settings into a map keyed by their normalized full names, such a
     {{- $_ := set $into $name $value -}}
   {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* The text of a setting in extraEnv or in a map of settings, or nothing if it is empty. Argument: (list $ map NAME). */}}
+{{- define "flomd.setting" -}}
+{{- $name := include "flomd.plain" (last .) -}}
+{{- $settings := dict -}}
+{{- include "flomd.flat" (dict "into" $settings "from" (index . 1) "at" "") -}}
+{{- $found := get $settings $name -}}
+{{- range (first .).Values.extraEnv -}}
+  {{- $found = or (and (eq (include "flomd.plain" .name) (replace "." "" $name)) (or .value .valueFrom)) $found -}}
+{{- end -}}
+{{- with $found -}}{{- . -}}{{- end -}}
 {{- end -}}
 
 {{/*

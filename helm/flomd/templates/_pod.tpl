@@ -8,7 +8,8 @@
 - name: FLOM_SHOW_URL
   value: {{ $url }}
 {{- end }}
-{{- if .Values.cluster.enabled }}
+{{- include "flomd.storageEnv" . }}
+{{- if include "flomd.persistent" . }}
 - name: FLOM_CLUSTER_NODE
   valueFrom:
     fieldRef:
@@ -76,7 +77,7 @@
 {{- end }}
 - name: tmp
   mountPath: /tmp
-{{- if .Values.cluster.enabled }}
+{{- if include "flomd.persistent" . }}
 - name: data
   mountPath: /var/lib/flomd
 {{- end }}
@@ -133,11 +134,6 @@ gets the chart's selector, because it would otherwise match no pods.
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if the release has several pods, of which a majority must keep running. */}}
-{{- define "flomd.replicated" -}}
-{{- if and .Values.cluster.enabled (gt (int .Values.cluster.nodes) 1) -}}true{{- end -}}
-{{- end -}}
-
 {{/* The number of pods that may be evicted at once. */}}
 {{- define "flomd.maxUnavailable" -}}
 {{- default (ternary 1 0 (eq (include "flomd.replicated" .) "true")) .Values.podDisruptionBudget.maxUnavailable -}}
@@ -146,4 +142,19 @@ gets the chart's selector, because it would otherwise match no pods.
 {{/* The maximum seconds that a terminating pod waits to preserve the quorum, or 0 if it does not wait. */}}
 {{- define "flomd.majorityWait" -}}
 {{- ternary (int .Values.cluster.majorityWaitSeconds) 0 (eq (include "flomd.replicated" .) "true") -}}
+{{- end -}}
+
+{{/*
+The update strategy. With the feature gate MaxUnavailableStatefulSet, Kubernetes replaces a pod only while fewer than
+maxUnavailable pods are unready, so a single pod that is paused or failing needs the value 2. Without the gate,
+Kubernetes drops the field. Tools that only render templates do not get it, because they would report that as drift.
+*/}}
+{{- define "flomd.updateStrategy" -}}
+{{- $strategy := deepCopy .Values.updateStrategy -}}
+{{- $hasCluster := lookup "apps/v1" "StatefulSet" .Release.Namespace "" -}}
+{{- if and $hasCluster (eq $strategy.type "RollingUpdate") (not (include "flomd.replicated" .)) -}}
+{{- /* Helm removes only the fields that it has set, and a partition that Kubernetes added would prevent OnDelete. */ -}}
+{{- $_ := set $strategy "rollingUpdate" (mergeOverwrite (dict "maxUnavailable" 2 "partition" 0) (default dict $strategy.rollingUpdate)) -}}
+{{- end -}}
+{{- toYaml $strategy -}}
 {{- end -}}

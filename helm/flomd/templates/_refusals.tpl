@@ -49,14 +49,15 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
   {{- end -}}
 {{- end -}}
 {{- if gt (int .Values.replicaCount) 1 -}}
-{{- fail (printf "replicaCount: cannot run %d pods: each would have its own lock table, so two could grant the same lock. Use 0 or 1, or set cluster.enabled" (int .Values.replicaCount)) -}}
+{{- fail (printf "replicaCount: cannot run %d pods: each would have its own lock table, so two could grant the same lock. Use 0 or 1, or set cluster.enabled to true" (int .Values.replicaCount)) -}}
 {{- end -}}
-{{- $spare := ternary (max 1 (div (int .Values.cluster.nodes) 2)) 1 .Values.cluster.enabled -}}
+{{- include "flomd.refuseOtherStorage" . -}}
+{{- $spare := max 1 (div (include "flomd.nodes" .) 2) -}}
 {{- if gt (include "flomd.maxUnavailable" . | int) (int $spare) -}}
 {{- fail (printf "podDisruptionBudget.maxUnavailable: evicting %s pods would leave no majority. The maximum is %d" (include "flomd.maxUnavailable" .) $spare) -}}
 {{- end -}}
 {{- $replaced := dig "rollingUpdate" "maxUnavailable" 1 .Values.updateStrategy | toString -}}
-{{- if and .Values.cluster.enabled (ne $replaced "1") -}}
+{{- if and (include "flomd.replicated" .) (ne $replaced "1") -}}
 {{- fail (printf "updateStrategy.rollingUpdate.maxUnavailable: with %s, several nodes may stop together and leave no majority. Set it to 1" $replaced) -}}
 {{- end -}}
 {{- include "flomd.refuseTwice" (dict "value" "extraEnv" "key" "name" "own" (include "flomd.env" .) "extra" .Values.extraEnv) -}}
@@ -87,8 +88,8 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
     {{- fail (printf "discovery.advertisedAddress: %s has no effect without multicast discovery. Set discovery.mode to hostNetwork, or remove the address" .) -}}
   {{- end -}}
 {{- end -}}
-{{- if and .Values.cluster.paused (or (not .Values.cluster.enabled) (include "flomd.replicated" .)) -}}
-{{- fail "cluster.paused: true is allowed only for a persistent single server (cluster.enabled with cluster.nodes 1). A cluster has its own backup procedure in the chart's README" -}}
+{{- if and .Values.cluster.paused (or (not (include "flomd.persistent" .)) (include "flomd.replicated" .)) -}}
+{{- fail "cluster.paused: true is allowed only for a persistent single server. A cluster has its own backup procedure in the chart's README" -}}
 {{- end -}}
 {{- if and .Values.ingress.enabled (not .Values.ingress.host) -}}
 {{- fail "ingress.host: must not be empty. Set it to a host name, such as locks.example.com" -}}

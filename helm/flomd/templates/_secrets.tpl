@@ -43,14 +43,10 @@ A ${NAME} placeholder stays in the ConfigMap, as does a token for which a token 
 
 {{/* "true" if the server has a token with which clients take locks over HTTP. */}}
 {{- define "flomd.hasClientToken" -}}
-{{- $settings := dict -}}
-{{- include "flomd.flat" (dict "into" $settings "from" (include "flomd.config" . | fromYaml) "at" "") -}}
+{{- $config := include "flomd.config" . | fromYaml -}}
 {{- $found := false -}}
 {{- range $name := list "flom.admin.clienttoken" "flom.admin.clienttokenfile" "flom.admin.clientsfile" -}}
-  {{- $found = or $found (get $settings $name) -}}
-  {{- range $.Values.extraEnv -}}
-    {{- $found = or $found (and (eq (include "flomd.plain" .name) (replace "." "" $name)) (or .value .valueFrom)) -}}
-  {{- end -}}
+  {{- $found = or $found (include "flomd.setting" (list $ $config $name)) -}}
 {{- end -}}
 {{- if $found -}}true{{- end -}}
 {{- end -}}

@@ -9,6 +9,7 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
 {{- $checksum := .checksum -}}
 {{- $ := .root -}}
 {{- $name := include "flomd.fullname" $ -}}
+{{- $persistent := include "flomd.persistent" $ -}}
 {{- $chart := printf "^%s-[0-9]" $.Chart.Name -}}
 {{- range $kind := list "Deployment" "StatefulSet" -}}
 {{- range $old := (lookup "apps/v1" $kind $.Release.Namespace "").items -}}
@@ -20,10 +21,13 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
   {{- $updated := and
       (eq $kind "StatefulSet")
       (eq $old.metadata.name $name)
-      (eq (empty $old.spec.volumeClaimTemplates) (not $.Values.cluster.enabled)) -}}
-  {{- if and $ofRelease $updated $.Values.cluster.enabled -}}
+      (eq (empty $old.spec.volumeClaimTemplates) (not $persistent)) -}}
+  {{- if and $ofRelease $updated $persistent -}}
+    {{- if and (gt (int $old.spec.replicas) 1) (not $.Values.cluster.enabled) -}}
+      {{- fail (printf "this release is a cluster of %d nodes, but these values define a single server. Pass the release's values again, or use --reset-then-reuse-values" (int $old.spec.replicas)) -}}
+    {{- end -}}
     {{- include "flomd.refuseOtherVolumes" (dict "root" $ "claim" (first $old.spec.volumeClaimTemplates).spec) -}}
-    {{- if and (gt (int $old.spec.replicas) 1) (eq (mul $.Values.replicaCount $.Values.cluster.nodes) 1) -}}
+    {{- if and (gt (int $old.spec.replicas) 1) (eq (mul $.Values.replicaCount (include "flomd.nodes" $)) 1) -}}
       {{- include "flomd.refuseLoneNode" (dict "root" $ "replicas" (int $old.spec.replicas)) -}}
     {{- end -}}
     {{- if and (gt (int $old.spec.replicas) 1) (gt (int $.Values.replicaCount) 0) -}}
@@ -35,11 +39,22 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
   {{- end -}}
   {{- if and $ofRelease (not $updated) -}}
     {{- $command := printf "kubectl -n %s delete %s %s --cascade=foreground" $.Release.Namespace (lower $kind) $old.metadata.name -}}
-    {{- $isInMemory := and (eq $kind "StatefulSet") (eq $old.metadata.name $name) $.Values.cluster.enabled -}}
-    {{- $advice := ternary "Keep it in memory with --set cluster.enabled=false, or delete" "Delete" $isInMemory -}}
-    {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. %s it first, which releases all of its clients' locks: %s" $kind $old.metadata.name $name $advice $command) -}}
+    {{- if and (eq $kind "StatefulSet") (eq $old.metadata.name $name) $persistent -}}
+      {{- fail (printf "the StatefulSet %s of this release keeps its locks in memory, and Kubernetes cannot add the volume that these values define. Keep it in memory with --set cluster.enabled=false, or delete it first, which releases all of its clients' locks: %s (see src/docs/upgrading.md#a-release-without-a-volume)" $name $command) -}}
+    {{- end -}}
+    {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. Delete it first, which releases all of its clients' locks: %s" $kind $old.metadata.name $name $command) -}}
   {{- end -}}
 {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Refuses a server in memory that its owner may not have chosen. It was the default of earlier charts, and --reuse-values
+replaces this chart's defaults with theirs. The check must run before the missing defaults are restored.
+*/}}
+{{- define "flomd.refuseEarlierDefaults" -}}
+{{- if and (not .Values.defaultsVersion) .Values.cluster (not (include "flomd.persistent" .)) -}}
+{{- fail "--reuse-values would keep the earlier chart's default, a server that loses its locks when it restarts. Use --reset-then-reuse-values instead (see src/docs/upgrading.md#a-release-without-a-volume)" -}}
 {{- end -}}
 {{- end -}}
 
@@ -114,7 +129,7 @@ A cluster that has already lost its quorum is not checked, because it may need t
 Argument: (dict "root" $ "replicas" CURRENT).
 */}}
 {{- define "flomd.refuseRollout" -}}
-{{- $nodes := min .replicas (mul .root.Values.replicaCount .root.Values.cluster.nodes) | int -}}
+{{- $nodes := min .replicas (mul .root.Values.replicaCount (include "flomd.nodes" .root)) | int -}}
 {{- $ := .root -}}
 {{- $name := include "flomd.fullname" $ -}}
 {{- $majority := add1 (div $nodes 2) -}}

@@ -3,6 +3,7 @@ Restores the defaults of missing values. Helm drops a value that is empty in a f
 omits values that an earlier chart did not have. Every template includes this first.
 */}}
 {{- define "flomd.defaults" -}}
+{{- include "flomd.refuseEarlierDefaults" . -}}
 {{- range $path, $default := .Files.Get "files/defaults.yaml" | fromYaml -}}
   {{- $names := splitList "." $path -}}
   {{- $node := $.Values -}}

@@ -246,7 +246,7 @@ spec:
         {{- if include "flomd.hostNetwork" . }}
         - alert: FlomdDiscoveryUnanswered
           expr: >-
-            sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{ {{- $series }},outcome=~"limited|unreachable|{{ ternary "" "not-listening|" .Values.cluster.enabled }}send-failed"}[5m])) > 0
+            sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{ {{- $series }},outcome=~"limited|unreachable|{{ ternary "not-listening|" "" (empty (include "flomd.persistent" .)) }}send-failed"}[5m])) > 0
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
@@ -272,7 +272,7 @@ spec:
             description: 'Only clients that use discovery without a service name are affected.'
             {{- include "flomd.runbook" (list $ "FlomdGroupShared") }}
         {{- end }}
-        {{- if .Values.cluster.enabled }}
+        {{- if include "flomd.persistent" . }}
         - alert: FlomdNoLeader
           expr: >-
             max by (namespace, job) (flom_cluster_leader_known{ {{- $series -}} }) == 0

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs every example of the chart, upgrades every example of the latest release, and tests evictions and the
-# documented upgrade steps. It sets the status of pods itself, so it needs an API server without kubelets.
+# Installs every example of the chart, upgrades every example of the latest release, and tests evictions, pauses
+# and the documented upgrade steps. It sets the status of pods itself, so it needs an API server without kubelets.
 # Usage: src/test/scripts/kubernetes-api.sh src/test/scripts/install-examples.sh [CRD_DIRECTORY]
 # CRD_DIRECTORY holds the CustomResourceDefinitions of cert-manager and the Prometheus Operator. Without it, the API
 # server accepts any content in their objects.
@@ -20,6 +20,26 @@ passed() { printf '%4d s  %s\n' "$SECONDS" "$*" >&3; }
 secrets() { kubectl get secret -l app.kubernetes.io/instance=flomd -o 'jsonpath={.items[*].data}'; }
 settings() { kubectl get configmap flomd -o 'jsonpath={.data.application\.yml}'; }
 await() { kubectl wait --timeout=2m "--for=jsonpath={$1}=$2" "${@:3}"; }
+upgrade() { helm upgrade flomd helm/flomd "$@"; }
+field() { kubectl get "$1" -o "jsonpath={$2}"; }
+
+# Prints the number of pods and the name of their volume claim, if any.
+layout() { field statefulset/flomd '.spec.replicas}:{.spec.volumeClaimTemplates[*].metadata.name'; }
+
+# Runs a command that must fail with the text $1.
+refused() {
+    if "${@:2}" >"$work/refusal" 2>&1; then return 1; fi
+    grep -F -e "$1" "$work/refusal"
+}
+
+# Waits until Kubernetes has created a pod with the init containers $1.
+await_init_containers() {
+    local deadline=$((SECONDS + 120))
+    until [ "$(field pod/flomd-0 '.metadata.name}:{.spec.initContainers[*].name')" = "flomd-0:$1" ]; do
+        [ "$SECONDS" -lt "$deadline" ]
+        sleep 1
+    done
+}
 
 # Runs the first code block in page $1 that contains the text $2.
 follow() {
@@ -76,7 +96,11 @@ else
 fi
 kubectl wait --for=condition=Established crd --all
 
-install single helm/flomd --set cluster.enabled=true,cluster.nodes=1,networkPolicy.enabled=true
+install single helm/flomd --set networkPolicy.enabled=true
+[ "$(layout)" = 1:data ]
+refused NotFound kubectl get secret flomd-nodes
+passed 'the default is one pod with a volume and without a Secret for nodes'
+
 set_ready False; evict
 set_ready True; evict
 helm upgrade flomd helm/flomd --reset-then-reuse-values --set podDisruptionBudget.enabled=true
@@ -89,6 +113,19 @@ follow helm/flomd/README.md tokens.clientTokenSecret=
 settings | grep client-token-file
 [ "$(kubectl get networkpolicy flomd -o 'jsonpath={.spec.ingress[-1].ports[*].port}')" = 'locks http' ]
 passed 'a client token opens the HTTP port to lock clients'
+
+upgrade --reset-then-reuse-values --set cluster.paused=true
+await_init_containers paused
+upgrade --reset-then-reuse-values --set cluster.paused=false
+await_init_containers ''
+upgrade --reset-then-reuse-values --set updateStrategy.type=OnDelete
+upgrade --reset-then-reuse-values --set updateStrategy.type=RollingUpdate
+passed 'a pod that is not ready is paused and resumed'
+
+upgrade --reset-then-reuse-values --set cluster.enabled=true,cluster.nodes=3
+[ "$(layout)" = 3:data ]
+[[ $(field statefulset/flomd .spec.updateStrategy.rollingUpdate.maxUnavailable) =~ ^1?$ ]]
+passed 'a single server becomes a cluster whose pods are replaced one at a time'
 
 for values in helm/flomd/examples/*.yaml; do
     name=$(basename "$values" .yaml)
@@ -116,13 +153,48 @@ for nodes in 1 3; do
     passed "the upgrade steps and the rollback apply to $earlier_commit with cluster.nodes=$nodes"
 done
 
+for nodes in 1 3; do
+    install "values-$earlier_commit-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes"
+    for option in '' --reuse-values --reset-then-reuse-values; do
+        upgrade ${option:+"$option"}
+        [ "$(layout)" = "$nodes:data" ]
+        helm rollback flomd 1
+    done
+    passed "$earlier_commit with cluster.nodes=$nodes keeps its pods and volumes in every kind of upgrade"
+done
+refused 'is a cluster of 3 nodes' upgrade --set-string "image.tag=$TAG"
+passed 'an upgrade that forgets the values of a cluster is refused'
+
+install "memory-$earlier_commit" "$earlier"
+before=$(settings; field statefulset/flomd .spec)
+refused 'keeps its locks in memory' upgrade
+refused 'keeps its locks in memory' upgrade --reset-then-reuse-values
+refused "the earlier chart's default" upgrade --reuse-values
+helm template flomd helm/flomd --no-hooks --set tokens.existingSecret=flomd-tokens >"$work/rendered"
+refused 'updates to statefulset spec for fields other than' \
+    kubectl apply --server-side --force-conflicts -f "$work/rendered"
+[ "$(settings; field statefulset/flomd .spec)" = "$before" ]
+[ "$(kubectl get statefulset,pod,pvc -o name | xargs)" = 'statefulset.apps/flomd pod/flomd-0' ]
+passed 'without a choice, neither Helm nor a rendered chart changes a server in memory'
+
+install "choice-$earlier_commit" "$earlier"
+follow src/docs/upgrading.md cluster.enabled=false
+upgrade --reuse-values
+[ "$(layout)" = 1: ]
+helm rollback flomd 1
+follow src/docs/upgrading.md 'delete statefulset flomd'
+[ "$(layout)" = 1:data ]
+passed 'the owner of a server in memory keeps it, or gives it a volume'
+
 for values in "$earlier/values.yaml" "$earlier"/examples/*.yaml; do
     name=$(basename "$values" .yaml)
     install "earlier-$earlier_commit-$name" "$earlier" -f "$values"
     before=$(secrets)
-    helm upgrade flomd helm/flomd --reuse-values
+    choice=()
+    [ -n "$(field statefulset '.items[0].spec.volumeClaimTemplates')" ] || choice=(--set cluster.enabled=false)
+    upgrade --reset-then-reuse-values "${choice[@]}"
     helm rollback flomd 1
-    helm upgrade flomd helm/flomd -f "$values"
+    upgrade -f "$values" "${choice[@]}"
     [ "$(secrets)" = "$before" ]
     helm uninstall flomd
     passed "$name of $earlier_commit upgrades and rolls back"

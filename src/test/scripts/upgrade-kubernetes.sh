@@ -91,7 +91,7 @@ upgrade_and_roll_back() {
 }
 
 single() {
-    install earlier/helm/flomd "$earlier_tag"
+    install earlier/helm/flomd "$earlier_tag" --set cluster.enabled=false
     upgrade_and_roll_back flom flomd-0 -r /free -- true
 }
 

@@ -186,9 +186,11 @@ metadata:
     app.kubernetes.io/name: flomd
     app.kubernetes.io/version: VERSION
     helm.sh/chart: flomd-VERSION
+  annotations:
+    checksum/rollout: CHECKSUM
 spec:
   replicas: 1
-  serviceName: flomd
+  serviceName: flomd-nodes
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -227,6 +229,15 @@ spec:
               drop:
                 - ALL
             readOnlyRootFilesystem: true
+          env:
+            - name: FLOM_CLUSTER_MEMBERS
+              value: flomd-0=127.0.0.1:0
+            - name: FLOM_CLUSTER_DATADIRECTORY
+              value: /var/lib/flomd/node
+            - name: FLOM_CLUSTER_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
           ports:
             - name: locks
               containerPort: 28015
@@ -277,6 +288,8 @@ spec:
               readOnly: true
             - mountPath: /tmp
               name: tmp
+            - mountPath: /var/lib/flomd
+              name: data
       volumes:
         - configMap:
             name: flomd
@@ -288,3 +301,15 @@ spec:
         - emptyDir:
             sizeLimit: 64Mi
           name: tmp
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: Retain
+    whenScaled: Retain
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 4Gi

@@ -326,10 +326,11 @@ metadata:
     app.kubernetes.io/component: server
     team: storage
   annotations:
+    checksum/rollout: CHECKSUM
     example.com/owner: storage
 spec:
   replicas: 1
-  serviceName: locks-of-everybody
+  serviceName: locks-of-everybody-nodes
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -377,6 +378,14 @@ spec:
           env:
             - name: FLOM_SHOW_URL
               value: http://127.0.0.1:8090
+            - name: FLOM_CLUSTER_MEMBERS
+              value: locks-of-everybody-0=127.0.0.1:0
+            - name: FLOM_CLUSTER_DATADIRECTORY
+              value: /var/lib/flomd/node
+            - name: FLOM_CLUSTER_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: JAVA_OPTS
               value: -XX:MaxRAMPercentage=60
             - name: TZ
@@ -437,6 +446,8 @@ spec:
               readOnly: true
             - mountPath: /tmp
               name: tmp
+            - mountPath: /var/lib/flomd
+              name: data
             - mountPath: /run/flomd
               name: socket
       volumes:
@@ -480,6 +491,18 @@ spec:
           maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: Retain
+    whenScaled: Retain
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 4Gi
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -565,6 +588,24 @@ spec:
           expr: max by (namespace, job) (flom_next_start_blocked{namespace="locking",job="locks-of-everybody"}) > 0
         - alert: FlomdDrainStuck
           expr: max by (namespace, job) (flom_draining_seconds{namespace="locking",job="locks-of-everybody"}) > 300
+        - alert: FlomdNoLeader
+          expr: max by (namespace, job) (flom_cluster_leader_known{namespace="locking",job="locks-of-everybody"}) == 0
+        - alert: FlomdNodeMissing
+          expr: min by (namespace, job) (flom_cluster_nodes_open{namespace="locking",job="locks-of-everybody"} - flom_cluster_members{namespace="locking",job="locks-of-everybody"}) < 0 unless count by (namespace, job) (max_over_time(flom_cluster_ready{namespace="locking",job="locks-of-everybody"}[5m]) == 1) >= max by (namespace, job) (flom_cluster_members{namespace="locking",job="locks-of-everybody"})
+        - alert: FlomdNodeBehind
+          expr: max by (namespace, job) (flom_cluster_applied{namespace="locking",job="locks-of-everybody"}) - min by (namespace, job) (flom_cluster_applied{namespace="locking",job="locks-of-everybody"}) > 100000
+        - alert: FlomdLeaseNearEnd
+          expr: min by (namespace, job) (flom_cluster_lease_left_seconds{namespace="locking",job="locks-of-everybody"} and flom_cluster_ready{namespace="locking",job="locks-of-everybody"} == 1) < 1
+        - alert: FlomdNodeStalled
+          expr: max by (namespace, job) (flom_cluster_disk_stall_seconds{namespace="locking",job="locks-of-everybody"}) >= 5 or sum by (namespace, job) (increase(flom_cluster_resignations_total{namespace="locking",job="locks-of-everybody"}[10m])) > 0
+        - alert: FlomdDiskNearFull
+          expr: min by (namespace, job) (flom_cluster_disk_free_bytes{namespace="locking",job="locks-of-everybody"}) < 536870912
+        - alert: FlomdMembersDiffer
+          expr: max by (namespace, job) (flom_cluster_members_differ{namespace="locking",job="locks-of-everybody"}) > 0
+        - alert: FlomdTablesDiffer
+          expr: max by (namespace, job) (flom_cluster_tables{namespace="locking",job="locks-of-everybody"}) > 1
+        - alert: FlomdNodeCertificateExpires
+          expr: min by (namespace, job) (flom_cluster_tls_certificate_expiry_seconds{namespace="locking",job="locks-of-everybody"}) - time() < 1209600
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

@@ -142,9 +142,11 @@ metadata:
   namespace: locking
   labels:
     app.kubernetes.io/component: server
+  annotations:
+    checksum/rollout: CHECKSUM
 spec:
   replicas: 1
-  serviceName: flomd
+  serviceName: flomd-nodes
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -186,6 +188,14 @@ spec:
                 - ALL
             readOnlyRootFilesystem: true
           env:
+            - name: FLOM_CLUSTER_MEMBERS
+              value: flomd-0=127.0.0.1:0
+            - name: FLOM_CLUSTER_DATADIRECTORY
+              value: /var/lib/flomd/node
+            - name: FLOM_CLUSTER_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: FLOM_DISCOVERY_ADVERTISED_ADDRESS
               valueFrom:
                 fieldRef:
@@ -246,6 +256,8 @@ spec:
               readOnly: true
             - mountPath: /tmp
               name: tmp
+            - mountPath: /var/lib/flomd
+              name: data
       volumes:
         - configMap:
             name: flomd
@@ -259,6 +271,18 @@ spec:
           name: tmp
       nodeSelector:
         flomd.io/node: 'true'
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: Retain
+    whenScaled: Retain
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 4Gi
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -316,11 +340,29 @@ spec:
         - alert: FlomdDrainStuck
           expr: max by (namespace, job) (flom_draining_seconds{namespace="locking",job="flomd"}) > 300
         - alert: FlomdDiscoveryUnanswered
-          expr: sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{namespace="locking",job="flomd",outcome=~"limited|unreachable|not-listening|send-failed"}[5m])) > 0
+          expr: sum by (namespace, job, outcome) (increase(flom_discovery_requests_total{namespace="locking",job="flomd",outcome=~"limited|unreachable|send-failed"}[5m])) > 0
         - alert: FlomdGroupConflict
           expr: max by (namespace, job) (max_over_time(flom_discovery_conflicts{namespace="locking",job="flomd"}[2m])) > 0
         - alert: FlomdGroupShared
           expr: max by (namespace, job) (max_over_time(flom_discovery_other_tables{namespace="locking",job="flomd"}[2m]) - max_over_time(flom_discovery_conflicts{namespace="locking",job="flomd"}[2m])) > 0
+        - alert: FlomdNoLeader
+          expr: max by (namespace, job) (flom_cluster_leader_known{namespace="locking",job="flomd"}) == 0
+        - alert: FlomdNodeMissing
+          expr: min by (namespace, job) (flom_cluster_nodes_open{namespace="locking",job="flomd"} - flom_cluster_members{namespace="locking",job="flomd"}) < 0 unless count by (namespace, job) (max_over_time(flom_cluster_ready{namespace="locking",job="flomd"}[5m]) == 1) >= max by (namespace, job) (flom_cluster_members{namespace="locking",job="flomd"})
+        - alert: FlomdNodeBehind
+          expr: max by (namespace, job) (flom_cluster_applied{namespace="locking",job="flomd"}) - min by (namespace, job) (flom_cluster_applied{namespace="locking",job="flomd"}) > 100000
+        - alert: FlomdLeaseNearEnd
+          expr: min by (namespace, job) (flom_cluster_lease_left_seconds{namespace="locking",job="flomd"} and flom_cluster_ready{namespace="locking",job="flomd"} == 1) < 1
+        - alert: FlomdNodeStalled
+          expr: max by (namespace, job) (flom_cluster_disk_stall_seconds{namespace="locking",job="flomd"}) >= 5 or sum by (namespace, job) (increase(flom_cluster_resignations_total{namespace="locking",job="flomd"}[10m])) > 0
+        - alert: FlomdDiskNearFull
+          expr: min by (namespace, job) (flom_cluster_disk_free_bytes{namespace="locking",job="flomd"}) < 536870912
+        - alert: FlomdMembersDiffer
+          expr: max by (namespace, job) (flom_cluster_members_differ{namespace="locking",job="flomd"}) > 0
+        - alert: FlomdTablesDiffer
+          expr: max by (namespace, job) (flom_cluster_tables{namespace="locking",job="flomd"}) > 1
+        - alert: FlomdNodeCertificateExpires
+          expr: min by (namespace, job) (flom_cluster_tls_certificate_expiry_seconds{namespace="locking",job="flomd"}) - time() < 1209600
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

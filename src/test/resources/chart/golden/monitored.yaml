@@ -277,6 +277,103 @@ spec:
             summary: flomd has been shutting down for {{ $value | humanizeDuration }}
             description: The server is waiting for clients to release their locks, and grants no new locks.
             runbook_url: https://runbooks.example.com/flomd/FlomdDrainStuck.md
+        - alert: FlomdNoLeader
+          expr: max by (namespace, job) (flom_cluster_leader_known{namespace="locking",job="flomd"}) == 0
+          for: 1m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: critical
+          annotations:
+            summary: The flomd cluster has no leader
+            description: No client can take a lock until a majority of the nodes can reach each other.
+            runbook_url: https://runbooks.example.com/flomd/FlomdNoLeader.md
+        - alert: FlomdNodeMissing
+          expr: min by (namespace, job) (flom_cluster_nodes_open{namespace="locking",job="flomd"} - flom_cluster_members{namespace="locking",job="flomd"}) < 0 unless count by (namespace, job) (max_over_time(flom_cluster_ready{namespace="locking",job="flomd"}[5m]) == 1) >= max by (namespace, job) (flom_cluster_members{namespace="locking",job="flomd"})
+          for: 1m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: A cluster node is not accepting clients
+            description: One more failure may cost the cluster its quorum.
+            runbook_url: https://runbooks.example.com/flomd/FlomdNodeMissing.md
+        - alert: FlomdNodeBehind
+          expr: max by (namespace, job) (flom_cluster_applied{namespace="locking",job="flomd"}) - min by (namespace, job) (flom_cluster_applied{namespace="locking",job="flomd"}) > 100000
+          for: 5m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: A node is {{ printf "%.0f" $value }} log entries behind the others
+            description: Its clients are delayed, and it cannot take over promptly if another node fails.
+            runbook_url: https://runbooks.example.com/flomd/FlomdNodeBehind.md
+        - alert: FlomdLeaseNearEnd
+          expr: min by (namespace, job) (flom_cluster_lease_left_seconds{namespace="locking",job="flomd"} and flom_cluster_ready{namespace="locking",job="flomd"} == 1) < 1
+          for: 2m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: A node is barely renewing its lease in time
+            description: If its lease expires, the node disconnects its clients and their locks are lost.
+            runbook_url: https://runbooks.example.com/flomd/FlomdLeaseNearEnd.md
+        - alert: FlomdNodeStalled
+          expr: max by (namespace, job) (flom_cluster_disk_stall_seconds{namespace="locking",job="flomd"}) >= 5 or sum by (namespace, job) (increase(flom_cluster_resignations_total{namespace="locking",job="flomd"}[10m])) > 0
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: A node is running but cannot do its work
+            description: Its disk hangs, or it has resigned as the leader. Its log names the cause.
+            runbook_url: https://runbooks.example.com/flomd/FlomdNodeStalled.md
+        - alert: FlomdDiskNearFull
+          expr: min by (namespace, job) (flom_cluster_disk_free_bytes{namespace="locking",job="flomd"}) < 536870912
+          for: 1m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: critical
+          annotations:
+            summary: '{{ humanize1024 $value }}B of disk space is left on a node'
+            description: The node will stop when its disk is full.
+            runbook_url: https://runbooks.example.com/flomd/FlomdDiskNearFull.md
+        - alert: FlomdMembersDiffer
+          expr: max by (namespace, job) (flom_cluster_members_differ{namespace="locking",job="flomd"}) > 0
+          for: 15m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: flom.cluster.members differs from the actual membership
+            description: If the node loses its data, it may be unable to find its cluster.
+            runbook_url: https://runbooks.example.com/flomd/FlomdMembersDiffer.md
+        - alert: FlomdTablesDiffer
+          expr: max by (namespace, job) (flom_cluster_tables{namespace="locking",job="flomd"}) > 1
+          labels:
+            namespace: locking
+            service: flomd
+            severity: critical
+          annotations:
+            summary: The nodes have {{ printf "%.0f" $value }} different lock tables
+            description: Two clients may hold the same lock.
+            runbook_url: https://runbooks.example.com/flomd/FlomdTablesDiffer.md
+        - alert: FlomdNodeCertificateExpires
+          expr: min by (namespace, job) (flom_cluster_tls_certificate_expiry_seconds{namespace="locking",job="flomd"}) - time() < 1209600
+          for: 5m
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: The certificate that a node presents to its peers expires in {{ $value | humanizeDuration }}
+            description: Once it has expired, this node and its peers cannot connect to each other.
+            runbook_url: https://runbooks.example.com/flomd/FlomdNodeCertificateExpires.md
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

@@ -127,9 +127,11 @@ metadata:
   namespace: locking
   labels:
     app.kubernetes.io/component: server
+  annotations:
+    checksum/rollout: CHECKSUM
 spec:
   replicas: 1
-  serviceName: flomd
+  serviceName: flomd-nodes
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -168,6 +170,15 @@ spec:
               drop:
                 - ALL
             readOnlyRootFilesystem: true
+          env:
+            - name: FLOM_CLUSTER_MEMBERS
+              value: flomd-0=127.0.0.1:0
+            - name: FLOM_CLUSTER_DATADIRECTORY
+              value: /var/lib/flomd/node
+            - name: FLOM_CLUSTER_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
           ports:
             - name: locks
               containerPort: 28015
@@ -221,6 +232,8 @@ spec:
               readOnly: true
             - mountPath: /tmp
               name: tmp
+            - mountPath: /var/lib/flomd
+              name: data
       volumes:
         - configMap:
             name: flomd
@@ -235,6 +248,18 @@ spec:
         - emptyDir:
             sizeLimit: 64Mi
           name: tmp
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: Retain
+    whenScaled: Retain
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 4Gi
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

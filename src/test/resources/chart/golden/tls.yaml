@@ -147,9 +147,11 @@ metadata:
   namespace: locking
   labels:
     app.kubernetes.io/component: server
+  annotations:
+    checksum/rollout: CHECKSUM
 spec:
   replicas: 1
-  serviceName: flomd
+  serviceName: flomd-nodes
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -191,6 +193,14 @@ spec:
           env:
             - name: FLOM_SHOW_URL
               value: https://127.0.0.1:8080
+            - name: FLOM_CLUSTER_MEMBERS
+              value: flomd-0=127.0.0.1:0
+            - name: FLOM_CLUSTER_DATADIRECTORY
+              value: /var/lib/flomd/node
+            - name: FLOM_CLUSTER_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
           ports:
             - name: locks
               containerPort: 28015
@@ -247,6 +257,8 @@ spec:
               readOnly: true
             - mountPath: /tmp
               name: tmp
+            - mountPath: /var/lib/flomd
+              name: data
       volumes:
         - configMap:
             name: flomd
@@ -264,6 +276,18 @@ spec:
         - emptyDir:
             sizeLimit: 64Mi
           name: tmp
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: Retain
+    whenScaled: Retain
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes:
+          - ReadWriteOnce
+        resources:
+          requests:
+            storage: 4Gi
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Two configurations of the chart that together render every alert. No single configuration renders all of them. */
 enum Alerts {
     /** A standalone server with multicast discovery. */
-    ONE_POD(Chart.values("host-network"), "alert-cases.yaml"),
+    ONE_POD(Chart.values("host-network") + "cluster: {enabled: false}", "alert-cases.yaml"),
     /** A cluster. */
     CLUSTER("{cluster: {enabled: true, secretName: s}, prometheusRule: {enabled: true}}", "cluster-alert-cases.yaml");
 

@@ -37,7 +37,7 @@ class BackupAndRestoreIT {
     void documentedRecoveryProceduresSucceed(@TempDir Path root) throws IOException {
         SystemRequirements.requireNamespaces("cp", "curl", "ip", "sed", "sysctl");
         String restore = PageBlocks.with("initContainers:", PAGE);
-        RenderedChart chart = Chart.renderValues("cluster: {enabled: true}\n" + restore + "\n");
+        RenderedChart chart = Chart.renderValues("cluster: {enabled: true}\nconfig: {flom: {cluster: {restart-grace: 1m}}}\n" + restore + "\n");
         Map<String, Map<String, String>> secrets = new HashMap<>();
         try (PodsOnHosts pods = new PodsOnHosts(chart, root, secrets)) {
             Host first = pods.anyHost();
@@ -48,7 +48,7 @@ class BackupAndRestoreIT {
             pods.stop("flomd-2");
             run("rm", "-r", pods.volume("flomd-2").toString());
             pods.start("flomd-2");
-            add(pods, "flomd-2");
+            pods.addMember("flomd-2");
             pods.awaitClients();
             print("A lost volume is replaced", start);
 
@@ -75,8 +75,8 @@ class BackupAndRestoreIT {
                 run("env", "HOSTNAME=" + pod, "timeout", "60", "sh", "-ec", command);
                 pods.start(pod);
             }
-            add(pods, "flomd-1");
-            add(pods, "flomd-2");
+            pods.addMember("flomd-1");
+            pods.addMember("flomd-2");
             pods.awaitClients();
             print("The cluster is restored", start);
             assertThat(lease(first, BEFORE, "PUT", "")).contains("lease-over");
@@ -100,18 +100,6 @@ class BackupAndRestoreIT {
             print("All nodes have another secret", start);
             assertThat(lease(first, AFTER, "GET", "")).contains("/later").contains("held");
         }
-    }
-
-    /** Adds a pod with an empty volume to the cluster, using the shell functions from the documentation. */
-    private static void add(PodsOnHosts pods, String pod) {
-        pods.await("an administrator must add", pod);
-        String functions = PageBlocks.with("add() {", PAGE).replaceFirst("(?s).*?\n(?=change\\(\\))", "");
-        pods.anyHost()
-                .run(
-                        "sh",
-                        "-ec",
-                        functions.replace(".locks.", "." + Chart.NAMESPACE + ".") + "\nTOKEN="
-                                + pods.secret("flomd-tokens").get("operator-token") + "\nadd " + pod + " new+disk");
     }
 
     private static String lease(Host host, String secret, String method, String path, String... parameters) {

@@ -144,7 +144,7 @@ class ChartRefusalsTest {
             discovery: {mode: hostNetwork, advertisedAddress: "::"} | clients cannot connect to ::. Use interface
             discovery: {mode: hostNetwork, advertisedAddress: "status.hostIP"} | status.hostIP would be announced as a host name. Use hostIP
             discovery: {advertisedAddress: hostIP} | discovery.advertisedAddress: hostIP has no effect
-            cluster: {paused: true, nodes: 1} | cluster.paused: true is allowed only for a persistent single server
+            cluster: {paused: true, enabled: false} | cluster.paused: true is allowed only for a persistent single server
             cluster: {paused: true, enabled: true} | cluster.paused: true is allowed only for a persistent single server
             config: {flom: {network: {networkInterface: a}}}     | config.flom.network.network-interface: cannot be set here; set discovery.networkInterface
             config: {flom: {http: {allowedHosts: a}}}            | config.flom.http.allowed-hosts: cannot be set here; set allowedHosts

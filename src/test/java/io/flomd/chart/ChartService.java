@@ -3,10 +3,11 @@ package io.flomd.chart;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.flomd.FlomApplication;
 import io.flomd.observability.BoundedLogging;
+import io.flomd.server.FlomServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
  * Starts the server in this JVM as the chart would: with the ConfigMap as its application.yml, and with the container's
- * environment variables. Only the ports differ, because the test uses free ones.
+ * environment variables. Only the ports and the volume differ, because the test uses free ports and a new directory.
  */
 final class ChartService {
     /** The simulated value of the pod's {@code status.hostIP}. */
@@ -33,7 +34,7 @@ final class ChartService {
     /**
      * Starts the server.
      *
-     * @param directory the directory to which application.yml is written
+     * @param directory the directory that gets application.yml and the volume
      * @param arguments command-line arguments that override the chart's settings
      */
     static ConfigurableApplicationContext start(RenderedChart chart, Path directory, String... arguments)
@@ -52,32 +53,39 @@ final class ChartService {
         }
         all.addAll(List.of(arguments));
         SpringApplication application = new SpringApplication(FlomApplication.class);
-        application.setEnvironment(environment(variables(chart)));
+        application.setEnvironment(environment(variables(chart, Files.createTempDirectory(directory, "volume"))));
         ConfigurableApplicationContext context = application.run(all.toArray(String[]::new));
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> context.getBean(BoundedLogging.class).awaitWritten(1000));
+        awaitLockTable(context);
         return context;
     }
 
-    /** Returns the container's environment variables. */
-    private static Map<String, Object> variables(RenderedChart chart) {
-        Container container = chart.one(StatefulSet.class)
-                .getSpec()
-                .getTemplate()
-                .getSpec()
-                .getContainers()
-                .get(0);
+    /** A persistent server opens its lock port only after it has elected itself. */
+    private static void awaitLockTable(ConfigurableApplicationContext context) {
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> context.getBean(FlomServer.class).address() != null);
+    }
+
+    /** Returns the container's environment variables, with this directory in place of the pod's volume. */
+    private static Map<String, Object> variables(RenderedChart chart, Path volume) {
         Map<String, Object> variables = new HashMap<>();
-        container.getEnv().forEach(variable -> {
-            if (variable.getValueFrom() == null) {
-                variables.put(variable.getName(), variable.getValue());
-            } else if (variable.getValueFrom().getFieldRef().getFieldPath().equals("status.hostIP")) {
-                variables.put(variable.getName(), NODE);
-            } else {
-                throw new AssertionError("nobody says what this is: " + variable);
-            }
-        });
+        for (EnvVar variable : chart.container().getEnv()) {
+            variables.put(variable.getName(), value(chart, variable).replace("/var/lib/flomd", volume.toString()));
+        }
         return variables;
+    }
+
+    /** Returns the value that Kubernetes gives a variable in the first pod. */
+    static String value(RenderedChart chart, EnvVar variable) {
+        if (variable.getValueFrom() == null) {
+            return variable.getValue();
+        }
+        return switch (variable.getValueFrom().getFieldRef().getFieldPath()) {
+            case "status.hostIP" -> NODE;
+            case "metadata.name" -> chart.one(StatefulSet.class).getMetadata().getName() + "-0";
+            default -> throw new AssertionError("The test has no value for " + variable);
+        };
     }
 
     private static StandardEnvironment environment(Map<String, Object> variables) {

@@ -3,6 +3,7 @@ package io.flomd.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.apps.RollingUpdateStatefulSetStrategy;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.util.Locale;
@@ -34,8 +35,7 @@ class ChartUpgradesTest {
             Deployment  | flomd |                               | {}
             Deployment  | flomd |                               | cluster: {enabled: true}
             Deployment  | flomd |                               | fullnameOverride: locks
-            StatefulSet | flomd |                               | cluster: {enabled: true}
-            StatefulSet | flomd | volumeClaimTemplates: [{a: b}] | {}
+            StatefulSet | flomd | volumeClaimTemplates: [{a: b}] | cluster: {enabled: false}
             StatefulSet | flomd |                               | fullnameOverride: locks
             StatefulSet | locks |                               | {}
             """)
@@ -48,14 +48,59 @@ class ChartUpgradesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            StatefulSet |                                | {}
-            StatefulSet |                                | config: {flom: {locking: {max-overtakes: 3}}}
+            StatefulSet |                                | cluster: {enabled: false}
+            StatefulSet | volumeClaimTemplates: [{spec: {resources: {requests: {storage: 4Gi}}}}] | {}
             StatefulSet | volumeClaimTemplates: [{spec: {resources: {requests: {storage: 4Gi}}}}] | cluster: {enabled: true}
             """)
     void allowsUpgradeWhenStatefulSetNameIsUnchanged(String kind, String spec, String values) {
         assertThat(Chart.renderValues(withOld(kind, "flomd", RELEASE_LABELS, spec, values))
                         .plain())
                 .containsKey("StatefulSet/flomd");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "cluster: {enabled: true}"})
+    void namesBothChoicesWhenReleaseHasNoVolume(String values) {
+        assertThatThrownBy(() -> Chart.renderValues(withOld("StatefulSet", "flomd", RELEASE_LABELS, "", values)))
+                .hasMessageContaining("keeps its locks in memory")
+                .hasMessageContaining("--set cluster.enabled=false")
+                .hasMessageContaining("kubectl -n locking delete statefulset flomd --cascade=foreground");
+    }
+
+    /** With {@code --reuse-values}, the chart gets the defaults of the installed chart in place of its own. */
+    @Test
+    void rejectsServerInMemoryThatEarlierDefaultsSelect() {
+        assertThatThrownBy(() -> Chart.renderValues("{defaultsVersion: null, cluster: {enabled: false}}"))
+                .hasMessageContaining("Use --reset-then-reuse-values");
+        assertThat(Chart.renderValues("{defaultsVersion: null, cluster: {enabled: true}}")
+                        .plain())
+                .containsKey("StatefulSet/flomd");
+    }
+
+    @Test
+    void rejectsUpgradeThatForgetsValuesOfCluster() {
+        String spec = "replicas: 3, volumeClaimTemplates: [{a: b}]";
+        assertThatThrownBy(() -> Chart.renderValues(withOld("StatefulSet", "flomd", RELEASE_LABELS, spec, "{}")))
+                .hasMessageContaining("is a cluster of 3 nodes, but these values define a single server");
+    }
+
+    /** With the gate MaxUnavailableStatefulSet, an unready pod uses up the default of 1, and is never replaced. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {}                                 | 2
+            cluster: {enabled: false}          | 2
+            cluster: {enabled: true, nodes: 1} | 2
+            cluster: {enabled: true}           |
+            updateStrategy: {type: OnDelete}   |
+            """)
+    void letsKubernetesReplaceUnreadyPodOnlyOfSingleServer(String values, Integer maxUnavailable) {
+        RollingUpdateStatefulSetStrategy rolling = Chart.renderValues(withOld("StatefulSet", "web", "{}", "", values))
+                .one(StatefulSet.class)
+                .getSpec()
+                .getUpdateStrategy()
+                .getRollingUpdate();
+        assertThat(rolling == null ? null : rolling.getMaxUnavailable().getIntVal())
+                .isEqualTo(maxUnavailable);
     }
 
     @Test

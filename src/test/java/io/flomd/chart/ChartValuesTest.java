@@ -141,7 +141,7 @@ class ChartValuesTest {
         "default, kubectl -n locking get secret flomd-tokens -o jsonpath='{.data.operator-token}' | base64 -d",
         "default, kubectl -n locking exec pod/flomd-0 -- flom --console",
         "default, kubectl -n locking port-forward pod/flomd-0 8080 &",
-        "host-network, flom -A 239.255.0.1 -P 28015 --service-name=locks.example.com -d 0",
+        "host-network, flom -A 239.255.0.1 -P 28015 --service-name=locks.example.com -r",
         "load-balancer, get svc flomd-external",
         "guarded, port-forward svc/flomd 28015 8080",
         "everything, 'get svc locks-of-everybody-external -o jsonpath='"

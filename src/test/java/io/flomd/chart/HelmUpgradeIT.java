@@ -56,7 +56,8 @@ class HelmUpgradeIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "",
+                " --set cluster.enabled=false",
+                " --set cluster.enabled=true,cluster.nodes=1",
                 " --set cluster.enabled=true,cluster.storage=8Gi,cluster.storageClass=fast",
                 " -f EXAMPLES/host-network-cluster.yaml"
             })
@@ -110,18 +111,16 @@ class HelmUpgradeIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "--reuse-values",
                 "--reset-then-reuse-values",
                 "-f OLD",
                 "-f helm/flomd/examples/host-network.yaml"
             })
     void keepsAnnouncingHostIpAfterUpgrade(String values) {
         String old = folder.resolve("helm/flomd/examples/host-network.yaml").toString();
-        String unmonitored = " --set serviceMonitor.enabled=false,prometheusRule.enabled=false";
-        installEarlier(Releases.LATEST, "-f " + old + unmonitored);
+        String options = " --set cluster.enabled=false,serviceMonitor.enabled=false,prometheusRule.enabled=false";
+        installEarlier(Releases.LATEST, "-f " + old + options);
         for (int upgrade = 0; upgrade < 2; upgrade++) {
-            assertThat(succeed("helm upgrade flomd helm/flomd" + OPTIONS + values.replace("OLD", old) + unmonitored))
-                    .contains("Replies announce the host IP");
+            succeed("helm upgrade flomd helm/flomd" + OPTIONS + values.replace("OLD", old) + options);
             assertThat(api.objects().get("StatefulSet/flomd").toString()).contains("FLOM_DISCOVERY_ADVERTISED_ADDRESS");
         }
     }
@@ -131,8 +130,7 @@ class HelmUpgradeIT {
     void keepsAnnouncingHostIpAfterReinstallation() {
         unpackChart(Releases.LATEST);
         Path old = folder.resolve("helm/flomd/examples/host-network-cluster.yaml");
-        assertThat(succeed("helm install flomd helm/flomd -f " + old + OPTIONS))
-                .contains("Replies announce the host IP");
+        succeed("helm install flomd helm/flomd -f " + old + OPTIONS);
         assertThat(api.objects().get("StatefulSet/flomd").toString()).contains("FLOM_DISCOVERY_ADVERTISED_ADDRESS");
     }
 
@@ -175,8 +173,8 @@ class HelmUpgradeIT {
     }
 
     @Test
-    void requiresDeletingStandaloneServerBeforeSwitchingToCluster() {
-        succeed("helm install flomd helm/flomd" + OPTIONS);
+    void requiresDeletingServerInMemoryBeforeSwitchingToCluster() {
+        succeed("helm install flomd helm/flomd --set cluster.enabled=false" + OPTIONS);
         Run refused = command.shell("helm upgrade flomd helm/flomd --set cluster.enabled=true" + OPTIONS);
         assertThat(refused.status()).isNotZero();
         succeed(command(refused.output()));

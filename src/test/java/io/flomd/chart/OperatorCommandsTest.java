@@ -57,14 +57,12 @@ class OperatorCommandsTest {
                 .allMatch(line -> line.contains("--set-string image.tag="));
     }
 
-    /** The chart's default stays in memory, because Kubernetes cannot add a volume to an existing StatefulSet. */
     @Test
     void documentedInstallationsArePersistent() {
         assertThat(commands.stream().flatMap(String::lines).filter(line -> line.contains("helm install")))
                 .isNotEmpty()
-                .allMatch(line -> line.contains("--set cluster.enabled=true"));
-        assertThat(PageBlocks.with("docker run", Path.of("README.md")))
-                .contains("-v flomd:/var/lib/flomd", "FLOM_CLUSTER_DATADIRECTORY=/var/lib/flomd");
+                .noneMatch(line -> line.contains("cluster.enabled=false"));
+        assertThat(PageBlocks.with("docker run", Path.of("README.md"))).contains("-v flomd:/var/lib/flomd");
     }
 
     /** If the command did not set the new tag, Helm would reuse the previous tag and start the old release again. */

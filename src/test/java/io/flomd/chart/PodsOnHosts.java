@@ -42,11 +42,11 @@ final class PodsOnHosts implements AutoCloseable {
 
     private final NetworkNamespaces networks = new NetworkNamespaces();
     private final Switch lan = networks.network("lan");
-    private final RenderedChart chart;
+    private RenderedChart chart;
     /** The contents of user-provided Secrets, by name. */
     private final Map<String, Map<String, String>> givenSecrets;
 
-    private final StatefulSet set;
+    private StatefulSet set;
     private final Path root;
     /** The simulated hosts, by pod name. */
     private final Map<String, Host> hosts = new TreeMap<>();
@@ -86,12 +86,37 @@ final class PodsOnHosts implements AutoCloseable {
                 for (int i = 0; i < names().size(); i++) {
                     publish(names().get(i), NETWORK + (i + 1));
                 }
-                awaitLog(" is accepting clients");
+                awaitClients();
             }
         } catch (IOException | RuntimeException | AssertionError e) {
             networks.close();
             throw e;
         }
+    }
+
+    /** Starts the pods that the new values add. The other pods get these values when they start again. */
+    void upgrade(RenderedChart next) throws IOException {
+        chart = next;
+        set = next.one(StatefulSet.class);
+        for (int i = hosts.size(); i < set.getSpec().getReplicas(); i++) {
+            String pod = set.getMetadata().getName() + "-" + i;
+            hosts.put(pod, host(pod, NETWORK + (i + 1)));
+            publish(pod, NETWORK + (i + 1));
+            start(pod);
+        }
+    }
+
+    /** Adds a pod with an empty volume to the cluster, using the shell functions from the documentation. */
+    void addMember(String pod) {
+        await("an administrator must add", pod);
+        String functions = PageBlocks.with("add() {", Chart.DIRECTORY.resolve("README.md"))
+                .replaceFirst("(?s).*?\n(?=change\\(\\))", "");
+        anyHost()
+                .run(
+                        "sh",
+                        "-ec",
+                        functions.replace(".locks.", "." + Chart.NAMESPACE + ".") + "\nTOKEN="
+                                + secret("flomd-tokens").get("operator-token") + "\nadd " + pod + " new+disk");
     }
 
     /** Starts a pod on its host, with its volume. */
@@ -111,7 +136,7 @@ final class PodsOnHosts implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(List.of("env", "-i", "-C", working.toString(), "PATH=" + System.getenv("PATH")));
         for (EnvVar variable : chart.container().getEnv()) {
-            command.add(variable.getName() + "=" + value(variable, pod, address));
+            command.add(variable.getName() + "=" + mounted(chart.pods().getSpec(), folder, value(variable, pod, address)));
         }
         command.addAll(List.of(
                 "JAVA_HOME=" + System.getProperty("java.home"),

@@ -61,7 +61,6 @@ class PrometheusIT {
                 Chart.render("host-network"),
                 directory,
                 "--flom.network.network-interface=lo",
-                "--flom.cluster.data-directory=" + directory.resolve("locks"),
                 "--flom.admin.operator-token=" + BackgroundTraffic.TOKEN);
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> service.getBean(LockServiceHealth.class).status().isReady());

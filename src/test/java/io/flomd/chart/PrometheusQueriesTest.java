@@ -80,8 +80,7 @@ class PrometheusQueriesTest {
         try (ConfigurableApplicationContext context = ChartService.start(
                 chart,
                 directory,
-                "--flom.network.network-interface=lo",
-                "--flom.cluster.data-directory=" + directory.resolve("locks"))) {
+                "--flom.network.network-interface=lo")) {
             await().atMost(Duration.ofMinutes(2))
                     .until(() ->
                             context.getBean(LockServiceHealth.class).status().isReady());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Backs up and restores a single server with the commands of the chart's README. The real Helm changes a fake API
- * server, and the test replaces the pod's processes as Kubernetes would. The restore waits for the real grace time.
+ * server, and the test replaces the pod's processes as Kubernetes would.
  */
 @Tag("system")
 @Tag("release")
@@ -57,12 +57,12 @@ class SinglePodBackupIT {
 
     @BeforeEach
     void install() throws IOException {
-        SystemRequirements.requireNamespaces("helm", "ip", "sysctl", "tar");
+        SystemRequirements.requireNamespaces("curl", "helm", "ip", "sysctl", "tar");
         api = new KubernetesApi();
         Chart.copyTo(root.resolve(Chart.DIRECTORY));
-        RunningProcess helm = shell("helm install flomd helm/flomd --set cluster.enabled=true,cluster.nodes=1");
+        RunningProcess helm = shell("helm install flomd helm/flomd");
         assertThat(helm.awaitEnd(LIMIT)).as(helm.text()).isZero();
-        pods = new PodsOnHosts(Chart.renderValues("cluster: {enabled: true, nodes: 1}"), root, Map.of());
+        pods = new PodsOnHosts(Chart.renderValues("config: {flom: {cluster: {restart-grace: 1m}}}"), root, Map.of());
         client = pods.host("client", "10.77.0.9");
     }
 
@@ -79,7 +79,7 @@ class SinglePodBackupIT {
 
     @Test
     @Timeout(1200)
-    void restoresBackupAfterPromisedHoldersHaveStopped() throws IOException {
+    void grantsNothingAfterRestoreUntilPromisedHoldersHaveStopped() throws IOException {
         assertThat(runOnce("/before")).contains("working");
         RunningProcess survivor = hold("/survivor");
         follow("-c paused -- tar c");
@@ -90,22 +90,27 @@ class SinglePodBackupIT {
         assertThat(runOnce("/after")).contains("working");
         RunningProcess unknown = hold("/unknown");
         follow("tar x node");
+        resume();
+
+        // Kubernetes would restart a pod that is not live, and would send no clients to one that is not ready.
+        for (String probe : List.of("liveness", "readiness")) {
+            await().atMost(LIMIT)
+                    .until(() -> client.run("curl", "-s", "http://10.77.0.1:8080/actuator/health/" + probe)
+                            .contains("\"UP\""));
+        }
+        assertThat(runOnce("/unknown")).contains("working");
         assertThat(unknown.isAlive())
                 .as("the holder that the backup does not know still runs")
                 .isFalse();
-        resume();
-
-        pods.await("continues as the only member", POD);
         assertThat(runOnce("/before")).doesNotContain("working");
         assertThat(runOnce("/after")).contains("working");
-        assertThat(runOnce("/unknown")).contains("working");
         assertThat(pods.volume(POD)).isDirectoryContaining("glob:**/before-restore.*");
     }
 
     @Test
     void staysPausedWhenBackupIsEmpty() throws IOException {
         Files.createFile(root.resolve("backup.tar"));
-        RunningProcess operator = shell(PageBlocks.with("tar x node", PAGE).replace("sleep 300", ""));
+        RunningProcess operator = shell(PageBlocks.with("tar x node", PAGE));
         pauseDuring(operator);
         assertThat(operator.awaitEnd(LIMIT)).isNotZero();
         assertThat(initContainers()).hasSize(1);
