@@ -7,9 +7,16 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** One combination of deployment, fault and moment, with a name such as {@code one-node/proxy/revocation/holding}. */
-record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
+record Cell(Layout layout, Launch launch, boolean proxied, Fault fault, Moment moment) {
 
-    /** Returns the whole matrix. Behind a proxy, faults strike only while the jobs are running. */
+    Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
+        this(layout, Launch.CONFIGURED, proxied, fault, moment);
+    }
+
+    /**
+     * Returns the whole matrix. Behind a proxy, faults strike only while the jobs are running. The README's commands
+     * must each give a persistent server, and get the faults after which it needs its data.
+     */
     static List<Cell> all() {
         List<Cell> cells = new ArrayList<>();
         for (Layout layout : Layout.values()) {
@@ -18,6 +25,11 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
                     cells.add(new Cell(layout, false, fault, moment));
                 }
                 cells.add(new Cell(layout, true, fault, Moment.HOLDING));
+            }
+        }
+        for (Launch launch : List.of(Launch.JAR, Launch.IMAGE, Launch.CHART)) {
+            for (Fault fault : List.of(Fault.SERVER_CRASHES, Fault.RESTART, Fault.UPGRADE)) {
+                cells.add(new Cell(Layout.ONE_NODE, launch, false, fault, Moment.HOLDING));
             }
         }
         return cells.stream().filter(Cell::hasTarget).toList();
@@ -59,7 +71,7 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
 
     /** Returns the cell with the same servers and route in which nothing fails. */
     Cell control() {
-        return new Cell(layout, proxied, Fault.NONE, Moment.HOLDING);
+        return new Cell(layout, launch, proxied, Fault.NONE, Moment.HOLDING);
     }
 
     private String route() {
@@ -67,7 +79,7 @@ record Cell(Layout layout, boolean proxied, Fault fault, Moment moment) {
     }
 
     String name() {
-        return String.join("/", word(layout), route(), word(fault), word(moment));
+        return String.join("/", word(launch == Launch.CONFIGURED ? layout : launch), route(), word(fault), word(moment));
     }
 
     static String word(Enum<?> constant) {

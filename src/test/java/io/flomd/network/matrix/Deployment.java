@@ -52,6 +52,7 @@ final class Deployment implements AutoCloseable {
     final String holderNode;
 
     private final Host proxyHost;
+    private final Launch launch;
     private final Fault fault;
     private final Path folder;
     private final Optional<SmallDisk> disk;
@@ -68,12 +69,19 @@ final class Deployment implements AutoCloseable {
     private List<Long> revocationMillis = List.of();
 
     Deployment(Layout layout, Fault fault, Path folder, Programs programs) throws IOException {
+        this(layout, Launch.CONFIGURED, fault, folder, programs);
+    }
+
+    Deployment(Layout layout, Launch launch, Fault fault, Path folder, Programs programs) throws IOException {
+        this.launch = launch;
         this.fault = fault;
         this.folder = folder;
         Path servers = Files.createDirectory(folder.resolve("servers"));
         disk = fault == Fault.DISK_FILLS ? Optional.of(new SmallDisk(servers)) : Optional.empty();
         try {
-            nodes = new ClusterNodes(servers, layout, environment(programs), PackagedService.arguments(), SETTINGS);
+            nodes = launch == Launch.CONFIGURED
+                    ? new ClusterNodes(servers, layout, environment(programs), PackagedService.arguments(), SETTINGS)
+                    : ClusterNodes.single(servers, session(), ReadmeServer.command(launch, servers));
         } catch (RuntimeException | AssertionError e) {
             disk.ifPresent(SmallDisk::close);
             throw e;
@@ -112,8 +120,17 @@ final class Deployment implements AutoCloseable {
         if (fault.target == Fault.Target.SHARED_HOST) {
             words.addAll(OutsideContainer.WRAPPER);
         }
-        words.addAll(fault.restartsAtOnce() ? PREFERRED_SESSION : OWN_SESSION);
+        words.addAll(session());
         return words;
+    }
+
+    private List<String> session() {
+        return fault.restartsAtOnce() ? PREFERRED_SESSION : OWN_SESSION;
+    }
+
+    /** Whether a client must run on the server's host. Other hosts need a token for HTTP, which is a setting. */
+    boolean needsServerHost(Client client) {
+        return launch != Launch.CONFIGURED && client.usesHttp();
     }
 
     /**
@@ -190,9 +207,11 @@ final class Deployment implements AutoCloseable {
         nodes.host(holderNode).changeBootId(folder);
     }
 
-    /** Makes the next start as slow as the first one after a package upgrade. */
+    /** Makes the next start as slow as the first one after a package upgrade. A new image has its own archive. */
     void removeClassArchive() {
-        nodes.install(holderNode, List.of("-jar", PackagedService.jar().toString()), SETTINGS);
+        if (launch == Launch.CONFIGURED) {
+            nodes.install(holderNode, List.of("-jar", PackagedService.jar().toString()), SETTINGS);
+        }
     }
 
     List<String> successorServers() {

@@ -33,7 +33,7 @@ class FaultMatrixIT {
             "|",
             "three-nodes/direct/follower-loses-power/holding",
             "three-nodes/direct/leader-disk-hangs/holding",
-            "one-node/direct/disk-pauses/holding",
+            "jar/direct/upgrade/holding",
             "one-node/proxy/proxy-dies/holding",
             "in-memory/direct/client-killed/holding");
 
@@ -78,6 +78,8 @@ class FaultMatrixIT {
                 "python3",
                 "node",
                 "mount",
+                "setpriv",
+                "unshare",
                 "fallocate");
         Pattern selection = Pattern.compile(SELECTION.equals("all") ? ".*" : SELECTION);
         List<Cell> cells = Cell.all().stream()

@@ -54,9 +54,10 @@ final class Lineup {
     }
 
     private Job job(Client client, String role, Host host, List<String> servers) throws IOException {
+        boolean isLocal = site.needsServerHost(client);
         return new Job(
-                host,
-                programs.command(client, servers, cell.lock(client)),
+                isLocal ? site.nodes.host(site.holderNode) : host,
+                programs.command(client, isLocal ? Programs.LOCALHOST : servers, cell.lock(client)),
                 folder.resolve(Cell.word(client) + "-" + role));
     }
 

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 
 /** Compiles the programs of the matrix against the jars under test, and builds their command lines. */
 final class Programs {
+    /** The servers of a client on the server's own host, which needs no token. */
+    static final List<String> LOCALHOST = List.of("127.0.0.1");
+
     private static final String JAVA_HOME = "JAVA_HOME=" + System.getProperty("java.home");
     private static final Path SOURCES = Path.of("src/clients/tests/programs");
     private static final Pattern CRONTAB_LINE =
@@ -181,15 +184,16 @@ final class Programs {
     private List<String> overHttp(List<String> servers, String interpreter, String program, String lock) {
         String urls =
                 servers.stream().map(server -> "http://" + server + ":8080").collect(Collectors.joining(","));
-        return List.of(
+        List<String> command = new ArrayList<>(List.of(
                 "env",
                 "PYTHONPATH=src/clients/python/src",
                 "PYTHONPYCACHEPREFIX=" + folder.resolve("pycache"),
-                "FLOM_URL=" + urls,
-                "FLOM_TOKEN=" + Deployment.CLIENT_TOKEN,
-                interpreter,
-                source(program),
-                lock);
+                "FLOM_URL=" + urls));
+        if (!servers.equals(LOCALHOST)) {
+            command.add("FLOM_TOKEN=" + Deployment.CLIENT_TOKEN);
+        }
+        command.addAll(List.of(interpreter, source(program), lock));
+        return command;
     }
 
     private static Path built(String name) {

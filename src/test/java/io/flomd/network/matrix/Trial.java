@@ -67,7 +67,7 @@ final class Trial {
     }
 
     private void setUp(Path folder) throws IOException {
-        cores.use(() -> site = new Deployment(plan.layout(), fault, folder, programs));
+        cores.use(() -> site = new Deployment(plan.layout(), plan.launch(), fault, folder, programs));
         site.confineHolders(true);
         for (Cell cell : plan.cells()) {
             Lineup lineup = new Lineup(cell, site, programs, Files.createTempDirectory(folder, "jobs"));
