@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
 
 /** Tests that only a reboot of the same host with the same data directory ends a boot. */
 class EndedBootsTest {
@@ -37,6 +38,8 @@ class EndedBootsTest {
         write("etc/machine-id", "0123456789abcdef0123456789abcdef");
         write("proc/sys/kernel/hostname", "web1");
         write("proc/self/mounts", "/dev/vda / ext4 rw 0 0\noverlay /var/lib/docker/merged overlay rw 0 0");
+        write("sys/class/net/eth0/device/vendor", "0x1af4");
+        write("sys/class/net/eth0/address", "52:54:00:00:00:01");
         write(BOOT_ID, new UUID(0, 0).toString());
     }
 
@@ -83,7 +86,12 @@ class EndedBootsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"etc/machine-id, ffffffffffffffffffffffffffffffff", "proc/sys/kernel/hostname, web2"})
+    @CsvSource({
+        "etc/machine-id, ffffffffffffffffffffffffffffffff",
+        "proc/sys/kernel/hostname, web2",
+        "sys/class/net/eth0/address, 52:54:00:00:00:02",
+        "sys/class/dmi/id/product_uuid, 00000000-0000-0000-0000-000000000002"
+    })
     void anotherHostEndsNothing(String file, String content) throws IOException {
         start();
         write(file, content);
@@ -121,6 +129,21 @@ class EndedBootsTest {
         reboot();
         Files.delete(root.resolve(file));
         assertThat(start()).isEmpty();
+    }
+
+    @Test
+    void interfaceWithoutDeviceIdentifiesNoMachine() throws IOException {
+        FileSystemUtils.deleteRecursively(root.resolve("sys/class/net/eth0/device"));
+        start();
+        assertThat(reboot()).isEmpty();
+    }
+
+    @Test
+    void newAddressOfABridgeDoesNotHideAReboot() throws IOException {
+        write("sys/class/net/docker0/address", "02:42:00:00:00:01");
+        start();
+        write("sys/class/net/docker0/address", "02:42:00:00:00:02");
+        assertThat(reboot()).hasSize(1);
     }
 
     @Test

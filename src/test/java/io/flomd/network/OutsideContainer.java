@@ -4,7 +4,8 @@ import java.util.List;
 
 /**
  * Hides the signs of a container in which the tests may run. A server in a container never trusts a reboot, so a test
- * of reboots would otherwise depend on where it runs.
+ * of reboots would otherwise depend on where it runs. For the same reason, the host gets a network card, whose address
+ * is in the variable {@code CARD_ADDRESS} or else the same on all hosts.
  */
 public final class OutsideContainer {
     /**
@@ -15,6 +16,9 @@ public final class OutsideContainer {
         mount -t tmpfs tmpfs /run
         sed -e '\\| /etc/hostname |d' -e 's|^[^ ]* / [^ ]*|/dev/root / ext4|' /proc/$$/mounts >/run/mounts
         mount --bind /run/mounts /proc/$$/mounts
+        mount -t tmpfs tmpfs /sys/class/net
+        mkdir -p /sys/class/net/eth0/device
+        echo "${CARD_ADDRESS:-02:00:00:00:00:01}" >/sys/class/net/eth0/address
         exec env -u container -u KUBERNETES_SERVICE_HOST "$@"
         """, "sh");
 

@@ -59,6 +59,8 @@ class RebootedHostIT {
     private final NetworkNamespaces networks = new NetworkNamespaces();
     private final ServerLauncher servers = new ServerLauncher();
 
+    private String cardAddress = "02:00:00:00:00:01";
+
     /** One boot of a host. */
     private final class Boot {
         final Host host;
@@ -87,7 +89,7 @@ class RebootedHostIT {
         }
 
         void serve(String directory, String... environment) {
-            List<String> command = command();
+            List<String> command = command("CARD_ADDRESS=" + cardAddress);
             command.addAll(OutsideContainer.WRAPPER);
             command.addAll(List.of(environment));
             command.addAll(ServerLauncher.command(PackagedService.arguments()));
@@ -194,6 +196,12 @@ class RebootedHostIT {
     @Test
     void jobsKeepTheirLocksWhenTheDataIsCopiedToAnotherHost() throws IOException {
         assertJobsSurviveMove(() -> Commands.run(List.of("cp", "-a", root + "/data", root + "/copy")), "copy");
+    }
+
+    /** A clone of the blocks has the same files, inodes and change times, so the same directory stands in for it. */
+    @Test
+    void jobsKeepTheirLocksWhenTheDiskIsClonedToAnotherMachine() throws IOException {
+        assertJobsSurviveMove(() -> cardAddress = "02:00:00:00:00:02", "data");
     }
 
     private void assertJobsSurviveMove(Runnable move, String directory, String... environment) throws IOException {

@@ -26,8 +26,10 @@ public final class BootRecord {
     /**
      * Adds the current boot, and returns the earlier boots of this host, newest first. The caller must have locked the
      * directory.
+     *
+     * @param host identifies the host and its hardware, in one line of ASCII
      */
-    public static List<Long> update(Path directory, long host, long boot) throws IOException {
+    public static List<Long> update(Path directory, String host, long boot) throws IOException {
         List<Long> ended =
                 read(directory, host).stream().filter(known -> known != boot).toList();
         String list = Stream.concat(Stream.of(boot), ended.stream())
@@ -39,7 +41,7 @@ public final class BootRecord {
         return ended;
     }
 
-    private static List<Long> read(Path directory, long host) throws IOException {
+    private static List<Long> read(Path directory, String host) throws IOException {
         try {
             if (!Files.readString(directory.resolve(SEAL), StandardCharsets.ISO_8859_1)
                     .equals(seal(directory, host))) {
@@ -54,7 +56,7 @@ public final class BootRecord {
     }
 
     /** The device number is left out, because a reboot can change it. */
-    private static String seal(Path directory, long host) throws IOException {
+    private static String seal(Path directory, String host) throws IOException {
         Path list = directory.resolve(LIST);
         return host + " " + Files.getAttribute(list, "unix:ino") + " " + Files.getAttribute(list, "unix:ctime") + "\n";
     }
