@@ -1,6 +1,8 @@
 package io.flomd.cluster;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A log whose entries are the same on every node of a cluster. A committed entry is stored on a majority of the nodes.
@@ -54,6 +56,13 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     default long recoveredTerm() {
         return 0;
+    }
+
+    /**
+     * Returns how long ago that recovery was according to the wall clock, or null if that is unknown or there was none.
+     */
+    default @Nullable Duration sinceRecovery() {
+        return null;
     }
 
     int maxEntryBytes();

@@ -5,6 +5,7 @@ import io.flomd.cluster.ClusterStatus;
 import io.flomd.cluster.LogStatus;
 import io.flomd.cluster.ReplicatedLog;
 import io.flomd.cluster.ReplicatedStateMachine;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -75,6 +76,11 @@ public final class MeteredLog implements ReplicatedLog {
     @Override
     public long recoveredTerm() {
         return log.recoveredTerm();
+    }
+
+    @Override
+    public @Nullable Duration sinceRecovery() {
+        return log.sinceRecovery();
     }
 
     @Override

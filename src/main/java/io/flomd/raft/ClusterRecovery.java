@@ -65,7 +65,7 @@ final class ClusterRecovery {
             LOG.warn("deleting {}, which applies to this start only", DataDirectory.RECOVERY_REQUEST);
         }
         NodeAddress survivor = new NodeAddress(DataDirectory.newId(settings.node()), settings.address());
-        recovered = own.recovered(survivor, UUID.randomUUID(), folder.term());
+        recovered = own.recovered(survivor, UUID.randomUUID(), folder.term(), System.currentTimeMillis());
     }
 
     /** Returns the member id that this node has after the recovery. */

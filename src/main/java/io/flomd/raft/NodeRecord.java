@@ -59,9 +59,11 @@ record NodeRecord(
      * @param predecessors the ids of the older clusters, oldest first
      * @param recoveredTerm the last term before the latest recovery, or 0. Every member stores it, because any member
      *     may become the first leader that writes an entry after the recovery
+     * @param recoveredMillis the time of the latest recovery since the epoch, or 0. Every member stores it, because
+     *     none may accept clients while holders from before the recovery can be running
      */
-    record Lineage(List<UUID> predecessors, long recoveredTerm) {
-        static final Lineage NONE = new Lineage(List.of(), 0);
+    record Lineage(List<UUID> predecessors, long recoveredTerm, long recoveredMillis) {
+        static final Lineage NONE = new Lineage(List.of(), 0, 0);
 
         Lineage {
             predecessors = List.copyOf(predecessors);
@@ -144,10 +146,10 @@ record NodeRecord(
      * @param survivor new member id and address of this node
      * @param lastTerm last term that this node has seen
      */
-    NodeRecord recovered(NodeAddress survivor, UUID newCluster, long lastTerm) {
+    NodeRecord recovered(NodeAddress survivor, UUID newCluster, long lastTerm, long nowMillis) {
         List<UUID> predecessors = Stream.concat(lineage.predecessors.stream(), Stream.ofNullable(cluster))
                 .toList();
-        Lineage next = new Lineage(predecessors, lastTerm);
+        Lineage next = new Lineage(predecessors, lastTerm, nowMillis);
         return new NodeRecord(survivor.name(), State.MEMBER, newCluster, List.of(survivor), false, next, "");
     }
 
@@ -186,7 +188,10 @@ record NodeRecord(
                 cluster.isEmpty() ? null : UUID.fromString(cluster),
                 members(values.getProperty("members", "")),
                 Boolean.parseBoolean(values.getProperty("met-cluster")),
-                new Lineage(predecessors, Long.parseLong(values.getProperty("recovered-term", "0"))),
+                new Lineage(
+                        predecessors,
+                        Long.parseLong(values.getProperty("recovered-term", "0")),
+                        Long.parseLong(values.getProperty("recovered-at", "0"))),
                 values.getProperty("removal", ""));
     }
 
@@ -239,6 +244,7 @@ record NodeRecord(
                 + "\npredecessors="
                 + lineage.predecessors.stream().map(UUID::toString).collect(Collectors.joining(","))
                 + "\nrecovered-term=" + lineage.recoveredTerm
+                + (lineage.recoveredMillis == 0 ? "" : "\nrecovered-at=" + lineage.recoveredMillis)
                 + "\nremoval=" + escaped(removal)
                 + "\n";
     }

@@ -422,6 +422,12 @@ public final class RatisLog implements ReplicatedLog, ClusterAdmin {
     }
 
     @Override
+    public @Nullable Duration sinceRecovery() {
+        long millis = directory.record().lineage().recoveredMillis();
+        return millis == 0 ? null : Duration.ofMillis(Math.max(0, System.currentTimeMillis() - millis));
+    }
+
+    @Override
     public void add(String name, String address) throws RefusedChangeException {
         checkNoSpaces(address);
         if (settings.isSingleServer()) {

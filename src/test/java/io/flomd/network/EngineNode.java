@@ -85,7 +85,8 @@ final class EngineNode implements AutoCloseable {
                         lease,
                         lease.dividedBy(10),
                         ClusterSettings.LOSS_GRACE,
-                        Duration.ofMinutes(5),
+                        // The clients accept no promises, and the judge allows for the losses of a recovery.
+                        Duration.ZERO,
                         limits,
                         TableZone.UTC,
                         false,

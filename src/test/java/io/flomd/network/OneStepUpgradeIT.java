@@ -109,6 +109,13 @@ class OneStepUpgradeIT {
         nodes.kill("n3");
         nodes.kill("n1");
         Files.createFile(nodes.directory("n1").resolve("continue-alone"));
+        for (String name : List.of("n1", "n2", "n3")) {
+            nodes.install(
+                    name,
+                    PackagedService.arguments(),
+                    Stream.concat(Stream.of(PATIENT), Stream.of("--flom.cluster.restart-grace=0s"))
+                            .toArray(String[]::new));
+        }
         nodes.start("n1");
         nodes.awaitReady("n1");
         nodes.start("n3");

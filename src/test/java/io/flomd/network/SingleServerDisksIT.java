@@ -67,19 +67,18 @@ class SingleServerDisksIT {
         shell("rm disk/filler");
 
         BackupCommands manual = BackupCommands.ofManual();
+        shell(manual.backUp() + "rm -r disk/single/*" + manual.restore());
         // No job is running, so the wait for promised holders is skipped.
-        shell("sleep() { :; }" + manual.backUp() + "rm -r disk/single/*" + manual.restore());
-        try (RunningProcess server = launch()) {
+        try (RunningProcess server = launch("flom.cluster.restart-grace=0s")) {
             awaitStart(server);
             assertThat(shell(NUMBER + "; " + NIGHTLY)).isEqualTo("2");
             assertThat(server.text()).contains("restored the backup");
         }
     }
 
-    /** The grace time and the manual's wait are both divided by five. */
     @Test
     @Tag("release")
-    void restoreOfManualOutwaitsHolderWithPromise() throws IOException {
+    void restoredServerOutwaitsHolderWithPromiseEvenIfItIsRestarted() throws IOException {
         BackupCommands manual = BackupCommands.ofManual();
         try (RunningProcess server = launch()) {
             awaitStart(server);
@@ -98,12 +97,16 @@ class SingleServerDisksIT {
         }
         String probe = "sh -c 'flock -n guard echo alone || echo overlap'";
         assertThat(shell(probe)).isEqualTo("overlap");
-        shell("sleep() { command sleep $(($1 / 5)); }" + manual.restore());
-        assertThat(shell(probe)).as("when the server starts").isEqualTo("alone");
-        try (RunningProcess server = launch()) {
+        shell(manual.restore());
+        try (RunningProcess server = launch("flom.cluster.restart-grace=1m")) {
             awaitStart(server);
-            assertThat(shell("flom -a 127.0.0.1 -d 0 -r /job -o 0 -- " + probe)).isEqualTo("alone");
-            assertThat(server.text()).contains("restored the backup");
+            assertThat(server.text()).contains("restored the backup", "clients must wait for");
+        }
+        try (RunningProcess server = launch("flom.cluster.restart-grace=1m")) {
+            awaitStart(server);
+            assertThat(shell(probe)).as("when the server has started").isEqualTo("overlap");
+            assertThat(shell("flom -a 127.0.0.1 -r /job -- " + probe + " 2>waiter"))
+                    .isEqualTo("alone");
         }
     }
 

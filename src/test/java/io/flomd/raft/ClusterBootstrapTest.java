@@ -125,8 +125,9 @@ class ClusterBootstrapTest {
     void recognizesRecoveredClusterButKeepsItsLog() {
         NodeRecord own = member("n1@01");
         NodeAddress survivor = new NodeAddress("n2@22", "host2:28016");
-        NodeRecord twiceRecovered =
-                member("n2@02").recovered(survivor, new UUID(3, 4), 7).recovered(survivor, new UUID(5, 6), 9);
+        NodeRecord twiceRecovered = member("n2@02")
+                .recovered(survivor, new UUID(3, 4), 7, 1_007)
+                .recovered(survivor, new UUID(5, 6), 9, 1_009);
         NodeRecord joined = NodeRecord.empty("n3@33").joined(twiceRecovered);
         NodeRecord foreign =
                 NodeRecord.empty("n3@03").prepared(new UUID(7, 8), List.of()).member();

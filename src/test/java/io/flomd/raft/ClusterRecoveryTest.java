@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -67,6 +68,7 @@ class ClusterRecoveryTest {
                 // leases have been revoked.
                 assertThat(nodes.log(lost).recoveredTerm())
                         .isEqualTo(nodes.log("n1").recoveredTerm());
+                assertThat(nodes.log(lost).sinceRecovery()).isLessThan(Duration.ofHours(1));
             }
             nodes.stop("n1");
             nodes.start("n1");
@@ -220,7 +222,7 @@ class ClusterRecoveryTest {
                 if (isCommitted) {
                     directory.store(directory
                             .record()
-                            .recovered(new NodeAddress(recovery.id(), settings.address()), new UUID(1, 2), 9));
+                            .recovered(new NodeAddress(recovery.id(), settings.address()), new UUID(1, 2), 9, 1_009));
                 }
             }
 

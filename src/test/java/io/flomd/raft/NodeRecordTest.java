@@ -19,7 +19,7 @@ class NodeRecordTest {
                 EMPTY,
                 EMPTY.withClusterSeen(),
                 MEMBER,
-                MEMBER.recovered(OWN, new UUID(3, 4), 7).recovered(OWN, new UUID(5, 6), 9),
+                MEMBER.recovered(OWN, new UUID(3, 4), 7, 1_007).recovered(OWN, new UUID(5, 6), 9, 1_009),
                 MEMBER.removed("ada: \\ C:\\new \nstate=MEMBER\r = #"));
         for (NodeRecord record : records) {
             assertThat(NodeRecord.of(record.bytes())).isEqualTo(record);
