@@ -73,6 +73,10 @@ RUN for command in flom flomd flomd-health flomd-ready; do ln -s /opt/flomd/bin/
 # The ports for lock clients, HTTP, the other nodes of a cluster, and multicast discovery.
 EXPOSE 28015/tcp 8080/tcp 28016/tcp 28015/udp
 
+# The server stores its locks below this directory, whose variable has the name that systemd gives it.
+ENV STATE_DIRECTORY=/var/lib/flomd
+VOLUME /var/lib/flomd
+
 # The IDs are numeric so that Kubernetes can verify that the user is not root. The container writes only to /tmp, which
 # holds the JVM's temporary files and the token for flom --console, and to its data directory.
 USER 10001:10001

@@ -124,8 +124,12 @@ flom:
     members: ""
     # Name of this node in the member list. Allowed: empty (no cluster), or at most 63 letters, digits and hyphens
     node: ""
-    # Directory for this node's Raft log and snapshots. It must be on a persistent disk. Without members, this setting
-    # alone makes a single server persistent. Allowed: empty (none), or the path of a file
+    # Where a single server keeps its locks: "disk" or "memory". A server in memory forgets them when it restarts, so
+    # use it only for tests. A server on lock port 0 uses memory unless it has a data-directory. Allowed: disk or memory
+    storage: disk
+    # Directory for the stored locks, which must be on a persistent disk. A cluster node must state it. By default, a
+    # single server uses a folder for its port in systemd's state directory, the image's volume or the user's state
+    # directory. Allowed: empty (none), or the path of a file
     data-directory: ""
     # Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false once the
     # cluster is running. Allowed: true or false
@@ -160,7 +164,8 @@ flom:
     # from that of the majority. Allowed: 0s to 7d
     check-interval: 10m
     # How long the clients of a persistent server or a node keep their locks after it was stopped with SIGTERM. Their
-    # jobs continue for nine tenths of this time. It must be at least 1m, or 0s to promise nothing. Allowed: 0s to 24h
+    # jobs continue for nine tenths of this time. A restored server waits this long before it accepts clients. It must
+    # be at least 1m, or 0s to promise nothing. Allowed: 0s to 24h
     restart-grace: 5m
     # When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older entries. The
     # value is capped at 1/16 of the heap. Allowed: 65536 to 1073741824

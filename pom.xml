@@ -376,6 +376,9 @@
           <environmentVariables>
             <!-- Helm is written in Go, and would spend a quarter of its time on collecting garbage. -->
             <GOGC>800</GOGC>
+            <!-- A server that a test starts without choosing its storage fails, and leaves the developer's data alone. -->
+            <STATE_DIRECTORY />
+            <XDG_STATE_HOME>/dev/null</XDG_STATE_HOME>
           </environmentVariables>
           <!-- flom prints progress messages when CI is set, but tests expect the same output everywhere. -->
           <excludedEnvironmentVariables>
@@ -413,6 +416,9 @@
           <argLine>${flomd.test.jvm}</argLine>
           <environmentVariables>
             <GOGC>800</GOGC>
+            <!-- A server that a test starts without choosing its storage fails, and leaves the developer's data alone. -->
+            <STATE_DIRECTORY />
+            <XDG_STATE_HOME>/dev/null</XDG_STATE_HOME>
           </environmentVariables>
           <excludedEnvironmentVariables>
             <excludedEnvironmentVariable>CI</excludedEnvironmentVariable>

@@ -51,6 +51,8 @@ class Site(contextlib.ExitStack):
                 f"flom.cluster.members={members}",
                 f"flom.cluster.data-directory={self._folder}/n{node}",
             ]
+        else:
+            options.append("flom.cluster.storage=memory")
         process = subprocess.Popen(
             (*JAVA, "-jar", "service/flomd.jar", *(f"--{option}" for option in options)), stdout=subprocess.DEVNULL
         )

@@ -38,6 +38,7 @@ def follow_guide() -> dict[str, str]:
     """Return the variables that the guide exports. A function stands in for systemd."""
     start = (
         f"setpriv --reuid=nobody --regid=nogroup --clear-groups {' '.join(JAVA)} -jar {os.getcwd()}/service/flomd.jar"
+        " --flom.cluster.storage=memory"
     )
     systemctl = f"systemctl() {{ (cd /etc/flomd; exec {start}) >server.log 2>&1 & }}\n"
     shell(systemctl + "mkdir -m 700 /etc/flomd/config; systemctl; wait; rmdir /etc/flomd/config")

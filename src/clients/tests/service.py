@@ -65,6 +65,8 @@ class Service:
             "--flom.admin.trust-loopback=false",
             *options,
         ]
+        if not any(option.startswith("--flom.cluster.data-directory=") for option in options):
+            self._command.append("--flom.cluster.storage=memory")
         self.start()
 
     def start(self, *options: str) -> None:

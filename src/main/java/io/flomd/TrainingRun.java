@@ -45,8 +45,8 @@ public final class TrainingRun {
             FileSystemUtils.deleteRecursively(data);
         }
 
-        try (ConfigurableApplicationContext server =
-                FlomApplication.run(settings("--flom.cluster.members=", "--flom.cluster.data-directory="))) {
+        try (ConfigurableApplicationContext server = FlomApplication.run(settings(
+                "--flom.cluster.members=", "--flom.cluster.data-directory=", "--flom.cluster.storage=memory"))) {
             exercise(server);
         }
     }
@@ -75,6 +75,7 @@ public final class TrainingRun {
         return FlomApplication.run(settings(
                 "--flom.cluster.members=" + members,
                 "--flom.cluster.node=" + name,
+                "--flom.cluster.storage=disk",
                 "--flom.cluster.secret=" + secret,
                 "--flom.cluster.data-directory=" + data.resolve(name)));
     }

@@ -11,6 +11,7 @@ import io.flomd.config.settings.ClusterProperties;
 import io.flomd.config.settings.EffectiveLimits;
 import io.flomd.config.settings.LockingProperties;
 import io.flomd.config.settings.StartException;
+import io.flomd.config.settings.Storage;
 import io.flomd.engine.EngineObserver;
 import io.flomd.engine.EngineObservers;
 import io.flomd.engine.EngineTimer;
@@ -45,6 +46,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -84,6 +86,7 @@ final class ClusterNode implements AutoCloseable {
      */
     ClusterNode(
             ClusterProperties cluster,
+            Storage storage,
             LockingProperties locking,
             EffectiveLimits limits,
             SlewingClock clock,
@@ -98,17 +101,18 @@ final class ClusterNode implements AutoCloseable {
         name = cluster.own().name();
         isSingleServer = cluster.members().isEmpty();
         tls = cluster.bundle().isEmpty() ? null : tls(cluster, bundles, meters);
+        Path directory = Objects.requireNonNull(storage.directory());
         try {
             // The commit is included because two builds may have the same version.
             String release = build.version() + " (" + build.commit() + ")";
             ClusterSettings settings = engineSettings(cluster, locking, limits.lockLimits(), release);
             RatisLog log = new RatisLog(
-                    settings(cluster, release),
+                    settings(cluster, directory, release),
                     identity(cluster, tls),
                     why -> drain.getObject().drainClients("this node is being removed from the cluster by " + why),
                     fatalErrors);
             control = log;
-            List<Long> endedBoots = EndedBoots.find(Path.of(cluster.dataDirectory()), Path.of("/"), System.getenv());
+            List<Long> endedBoots = EndedBoots.find(directory, Path.of("/"), System.getenv());
             List<EngineObserver> allObservers = new ArrayList<>(observers);
             allObservers.add(new RebootedHolders(endedBoots, this::engine, background));
             engine = new ReplicatedEngine(
@@ -162,12 +166,12 @@ final class ClusterNode implements AutoCloseable {
         return settings;
     }
 
-    private static NodeSettings settings(ClusterProperties cluster, String release) {
+    private static NodeSettings settings(ClusterProperties cluster, Path directory, String release) {
         NodeAddress own = cluster.own();
         return new NodeSettings(
                 own.name(),
                 cluster.addresses(),
-                Path.of(cluster.dataDirectory()),
+                directory,
                 cluster.bootstrap(),
                 cluster.listenHost(ClusterNode::resolvesToLoopback),
                 own.port(),

@@ -5,6 +5,7 @@ import io.flomd.config.settings.EffectiveLimits;
 import io.flomd.config.settings.FlomProperties;
 import io.flomd.config.settings.LockingProperties;
 import io.flomd.config.settings.ServerProperties;
+import io.flomd.config.settings.Storage;
 import io.flomd.engine.DeadlineTimer;
 import io.flomd.engine.DeadlockDetector;
 import io.flomd.engine.EngineClock;
@@ -31,6 +32,7 @@ import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 @Configuration(proxyBeanMethods = false)
 @Import({DeadlineTimer.class, LockingConfiguration.HaltOnFatalError.class})
@@ -50,9 +52,13 @@ class LockingConfiguration {
             LockingProperties locking,
             ServerProperties server,
             EffectiveLimits.FileDescriptorBudget descriptors,
-            ClusterProperties cluster) {
+            Storage storage) {
         return EffectiveLimits.of(
-                EffectiveLimits.Heap.ofThisProcess(), descriptors.forLocks(), locking, server, cluster.isOn() ? 2 : 1);
+                EffectiveLimits.Heap.ofThisProcess(),
+                descriptors.forLocks(),
+                locking,
+                server,
+                storage.isPersistent() ? 2 : 1);
     }
 
     @Bean
@@ -60,15 +66,27 @@ class LockingConfiguration {
         return MemoryRelease.start(engine, () -> cluster == null || cluster.mayPause());
     }
 
-    /** Creates the cluster node, or returns null if the server runs standalone. */
+    @Bean
+    Storage storage(ClusterProperties cluster, FlomProperties.Daemon daemon, Environment environment) {
+        Storage storage = Storage.of(cluster, daemon.unicastPort(), environment::getProperty);
+        storage.prepare();
+        return storage;
+    }
+
+    /** Creates the cluster node, or returns null if the server keeps its locks in memory. */
     @Bean
     @Nullable
-    ClusterNode clusterNode(ClusterProperties cluster, AutowireCapableBeanFactory beans) {
-        cluster.check();
-        return cluster.isOn()
+    ClusterNode clusterNode(Storage storage, AutowireCapableBeanFactory beans) {
+        return storage.isPersistent()
                 ? (ClusterNode)
                         beans.autowire(ClusterNode.class, AutowireCapableBeanFactory.AUTOWIRE_CONSTRUCTOR, false)
                 : null;
+    }
+
+    @Bean
+    SingleServerStart singleServerStart(ClusterProperties cluster, @Nullable ClusterNode node) {
+        return new SingleServerStart(
+                () -> node == null || cluster.isOn() || node.engine().hasEpoch());
     }
 
     /** Provides the lock engine. In a cluster, the engine belongs to {@link ClusterNode}, which also closes it. */

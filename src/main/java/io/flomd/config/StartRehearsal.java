@@ -9,6 +9,7 @@ import io.flomd.config.settings.LockingProperties;
 import io.flomd.config.settings.SettingsConfiguration;
 import io.flomd.config.settings.SettingsLocations;
 import io.flomd.config.settings.StartFailureAnalyzer;
+import io.flomd.config.settings.Storage;
 import io.flomd.config.settings.TlsProperties;
 import io.flomd.table.model.LockLimits;
 import java.io.File;
@@ -107,8 +108,8 @@ final class StartRehearsal {
         context.getBean(FlomProperties.Access.class).read();
         HttpConfiguration.checkClientsFile(context.getBean(FlomProperties.Admin.class));
         ClusterProperties cluster = context.getBean(ClusterProperties.class);
-        cluster.check();
-        if (cluster.isOn()) {
+        int port = context.getBean(FlomProperties.Daemon.class).unicastPort();
+        if (Storage.of(cluster, port, context.getEnvironment()::getProperty).isPersistent()) {
             ClusterNode.engineSettings(cluster, context.getBean(LockingProperties.class), LockLimits.INITIAL, "");
         }
         if (!cluster.bundle().isEmpty()) {

@@ -1,10 +1,10 @@
 package io.flomd.config;
 
-import io.flomd.config.settings.ClusterProperties;
 import io.flomd.config.settings.EffectiveFlomConf;
 import io.flomd.config.settings.EffectiveLimits;
 import io.flomd.config.settings.FlomProperties;
 import io.flomd.config.settings.SettingsLocations;
+import io.flomd.config.settings.Storage;
 import io.flomd.config.settings.TlsProperties;
 import io.flomd.server.FlomServer;
 import io.netty.util.NetUtil;
@@ -29,7 +29,7 @@ import org.springframework.web.util.UriComponentsBuilder;
 record StartReport(
         FlomServer server,
         TlsProperties tls,
-        ClusterProperties cluster,
+        Storage storage,
         FlomProperties.Access access,
         FlomProperties.Lease leases,
         EffectiveFlomConf effective,
@@ -151,13 +151,12 @@ record StartReport(
     }
 
     private void reportPersistence() {
-        if (cluster.isOn()) {
+        if (storage.isPersistent()) {
             LOG.info(
                     "leased locks, keep times and sequences survive a restart: they are stored in {}",
-                    cluster.dataDirectory());
+                    storage.directory());
         } else {
-            LOG.info(
-                    "locks do not survive a restart: they are kept in memory (set flom.cluster.data-directory to store them)");
+            LOG.info("locks do not survive a restart: they are kept in memory");
         }
     }
 

@@ -47,12 +47,11 @@ final class DataDirectory implements AutoCloseable {
     /** The prefix of a file that names a recovered copy of this cluster which this node ignores. */
     private static final String OUTLIVED = "outlived-";
 
-    /** The folder in which the Debian package stores a single server. A cluster node leaves it alone. */
+    /** The default folder of a single server, or the start of its name. A cluster node leaves it alone. */
     private static final String SINGLE_SERVER = "single";
 
     /** The files that may exist in a directory that has no node record yet. */
-    private static final List<String> ALLOWED_WITHOUT_RECORD =
-            List.of(LOCK, RECOVERY_REQUEST, SINGLE_SERVER, "lost+found");
+    private static final List<String> ALLOWED_WITHOUT_RECORD = List.of(LOCK, RECOVERY_REQUEST, "lost+found");
 
     /** The space that a start needs: one preallocated log file, and as much again for the small files. */
     private static final int START_MEBIBYTES = 2;
@@ -156,6 +155,7 @@ final class DataDirectory implements AutoCloseable {
             try (Stream<Path> found = Files.list(root)) {
                 List<String> others = found.map(path -> path.getFileName().toString())
                         .filter(name -> !name.startsWith(RECORD + ".") && !ALLOWED_WITHOUT_RECORD.contains(name))
+                        .filter(name -> !name.matches(SINGLE_SERVER + "(-\\d+)?"))
                         .sorted()
                         .toList();
                 if (!others.isEmpty()) {

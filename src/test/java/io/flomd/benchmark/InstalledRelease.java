@@ -1,5 +1,6 @@
 package io.flomd.benchmark;
 
+import io.flomd.testing.InMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +80,7 @@ record InstalledRelease(Path jar, Path home) {
         List<String> command = new ArrayList<>(launcher);
         command.addAll(portSettings(lockPort, httpPort));
         command.addAll(List.of(settings));
-        return new ProcessBuilder(command)
+        return new ProcessBuilder(InMemory.unlessStored(jar, command))
                 .directory(workingDirectory().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(home.resolve(lockPort + ".log").toFile())

@@ -7,6 +7,7 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.InMemory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -162,7 +163,9 @@ public final class KilledServer {
                 "--flom.discovery.enabled=false",
                 "--flom.daemon.unicast-port=" + port));
         command.addAll(settings);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = new ProcessBuilder(InMemory.unlessStored(command))
+                .redirectErrorStream(true)
+                .start();
         BufferedReader log = process.inputReader(StandardCharsets.UTF_8);
         for (String line = log.readLine(); line != null; line = log.readLine()) {
             if (line.contains("listening for locks on tcp")) {

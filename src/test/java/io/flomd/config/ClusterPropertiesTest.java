@@ -34,6 +34,7 @@ class ClusterPropertiesTest {
         return new ClusterProperties(
                 members,
                 "n1",
+                "disk",
                 "/data",
                 true,
                 28_016,
@@ -143,6 +144,7 @@ class ClusterPropertiesTest {
         return new ClusterProperties(
                 List.of(),
                 node,
+                "disk",
                 dataDirectory,
                 true,
                 28_017,

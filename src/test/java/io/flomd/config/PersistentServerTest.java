@@ -13,9 +13,11 @@ import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
 import io.flomd.table.WholeTable;
 import io.flomd.table.model.LeaseKey;
+import io.flomd.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,30 @@ class PersistentServerTest {
 
         assertThat(details.toString()).contains("stopping").doesNotContainPattern(CLUSTER_TERMS);
         assertThat(output.getAll()).contains("this server is accepting clients").doesNotContainPattern(CLUSTER_TERMS);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void keepsLockThroughRestartWithoutStorageSettingsAndServesAsSoonAsItIsUp(CapturedOutput output)
+            throws InterruptedException {
+        int port = FreePorts.one();
+        for (boolean isFree : new boolean[] {true, false}) {
+            try (ConfigurableApplicationContext server = StartTest.start(
+                            "--flom.discovery.enabled=false",
+                            "--flom.daemon.unicast-port=" + port,
+                            "--STATE_DIRECTORY=" + directory);
+                    FlomClient client = client(server)) {
+                assertThat(server.getBean(LockServiceHealth.class).status().isReady())
+                        .isTrue();
+                Optional<HeldLock> lock = client.tryAcquire(JOB);
+                assertThat(lock.isPresent()).isEqualTo(isFree);
+                lock.ifPresent(held -> {
+                    held.keepFor(Duration.ofMinutes(50));
+                    held.release();
+                });
+            }
+        }
+        assertThat(output.getAll()).contains("stored in " + directory.resolve("single-" + port));
     }
 
     @Test

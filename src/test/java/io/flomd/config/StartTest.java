@@ -281,7 +281,8 @@ public class StartTest {
     @Test
     void explainsThatTheLockPortIsInUse(CapturedOutput output) throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThatThrownBy(() -> start("--flom.daemon.unicast-port=" + taken.getLocalPort()))
+            assertThatThrownBy(() -> start(
+                            "--flom.cluster.storage=memory", "--flom.daemon.unicast-port=" + taken.getLocalPort()))
                     .isNotNull();
             assertThat(output)
                     .contains("cannot listen on 127.0.0.1 port " + taken.getLocalPort() + ": the port is in use")

@@ -193,6 +193,8 @@ final class LivePage {
         return Map.of(
                 "HOME",
                 folder.toString(),
+                "XDG_STATE_HOME",
+                folder.resolve("state").toString(),
                 "JAVA_HOME",
                 java,
                 "PATH",

@@ -95,6 +95,7 @@ class ServerWaitIT {
                 FlomApplication.class,
                 "--flom.daemon.unicast-port=" + port,
                 "--server.port=" + httpPort,
+                "--flom.cluster.storage=memory",
                 "--flom.discovery.enabled=false")) {
             for (Future<?> call : succeeding) {
                 call.get(LIMIT.toSeconds(), TimeUnit.SECONDS);

@@ -89,6 +89,7 @@ class ImageIT {
         assertThat(config.at("/Healthcheck/Test").toString()).isEqualTo("[\"CMD\",\"flomd-health\"]");
         assertThat(config.at("/ExposedPorts").propertyNames())
                 .containsExactlyInAnyOrder("28015/tcp", "28015/udp", "28016/tcp", "8080/tcp");
+        assertThat(config.at("/Volumes").propertyNames()).containsExactly("/var/lib/flomd");
         JsonNode labels = config.at("/Labels");
         assertThat(labels.get("org.opencontainers.image.revision").asString()).isEqualTo(REVISION);
         assertThat(labels.get("org.opencontainers.image.version").asString()).isNotBlank();

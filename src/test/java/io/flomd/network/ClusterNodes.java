@@ -2,6 +2,7 @@ package io.flomd.network;
 
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.testing.InMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -204,7 +205,7 @@ public final class ClusterNodes implements AutoCloseable {
             command.add("--flom.cluster.data-directory=" + directory(name));
         }
         command.addAll(installation.settings());
-        return command;
+        return layout == Layout.THREE_NODES || layout == Layout.ONE_NODE ? command : InMemory.unlessStored(command);
     }
 
     public void awaitReady(String name) {

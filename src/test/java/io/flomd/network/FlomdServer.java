@@ -3,6 +3,7 @@ package io.flomd.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.testing.InMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class FlomdServer implements AutoCloseable {
         command.add("--server.port=0");
         command.add("--flom.daemon.unicast-port=" + port);
         Arrays.stream(settings).map(setting -> "--" + setting).forEach(command::add);
-        return host.start(command.toArray(new String[0]));
+        return host.start(InMemory.unlessStored(command).toArray(new String[0]));
     }
 
     /** Returns the resident set size of the process. */

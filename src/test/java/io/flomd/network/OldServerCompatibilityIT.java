@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.compatibility.Release;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.InMemory;
 import io.flomd.testing.Releases;
 import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
@@ -75,7 +76,7 @@ class OldServerCompatibilityIT {
         command.addAll(old == Old.SERVER ? OtherBuilds.earlier(Releases.LATEST) : PackagedService.arguments());
         command.addAll(List.of(
                 "--server.port=" + httpPort, "--flom.discovery.enabled=false", "--flom.daemon.unicast-port=" + port));
-        server = RunningProcess.start("server", command);
+        server = RunningProcess.start("server", InMemory.unlessStored(command));
         HttpClient http = HttpClient.newHttpClient();
         HttpRequest readiness = HttpRequest.newBuilder(URI.create(url + "/actuator/health/readiness"))
                 .build();

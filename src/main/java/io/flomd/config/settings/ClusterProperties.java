@@ -2,6 +2,7 @@ package io.flomd.config.settings;
 
 import io.flomd.raft.NodeAddress;
 import io.flomd.raft.tls.SharedSecret;
+import io.flomd.text.EscapedText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,14 +19,17 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings of a node in a Raft cluster. A data directory without members makes a single server persistent. Without
- * either, the server runs standalone and keeps its locks only in memory.
+ * Where the server stores its locks, and the settings of a node in a Raft cluster. Without members, it is a single
+ * server.
  *
  * @param members Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new
  *     cluster needs an odd number of nodes.
  * @param node Name of this node in the member list.
- * @param dataDirectory Directory for this node's Raft log and snapshots. It must be on a persistent disk. Without
- *     members, this setting alone makes a single server persistent.
+ * @param storage Where a single server keeps its locks: "disk" or "memory". A server in memory forgets them when it
+ *     restarts, so use it only for tests. A server on lock port 0 uses memory unless it has a data-directory.
+ * @param dataDirectory Directory for the stored locks, which must be on a persistent disk. A cluster node must state
+ *     it. By default, a single server uses a folder for its port in systemd's state directory, the image's volume or
+ *     the user's state directory.
  * @param bootstrap Whether this node is allowed to form a new cluster if its data directory is empty. Set it to false
  *     once the cluster is running.
  * @param port Port for traffic between nodes, unless the member list specifies one.
@@ -46,7 +50,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param checkInterval Interval at which the nodes compare their lock tables; 0s disables the check. A node stops if
  *     its table differs from that of the majority.
  * @param restartGrace How long the clients of a persistent server or a node keep their locks after it was stopped with
- *     SIGTERM. Their jobs continue for nine tenths of this time. It must be at least 1m, or 0s to promise nothing.
+ *     SIGTERM. Their jobs continue for nine tenths of this time. A restored server waits this long before it accepts
+ *     clients. It must be at least 1m, or 0s to promise nothing.
  * @param snapshotBytes When the in-memory log reaches this size in bytes, the node writes a snapshot and discards older
  *     entries. The value is capped at 1/16 of the heap.
  */
@@ -54,6 +59,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record ClusterProperties(
         @DefaultValue({}) @AllowedText(TextRule.MEMBER) List<String> members,
         @DefaultValue("") @AllowedText(TextRule.NODE) String node,
+        @DefaultValue("disk") @AllowedText(TextRule.STORAGE) String storage,
         @DefaultValue("") @AllowedText(TextRule.FILE) String dataDirectory,
         @DefaultValue("true") boolean bootstrap,
         @DefaultValue("28016") @Range(min = 1, max = 65_535) int port,
@@ -99,7 +105,11 @@ public record ClusterProperties(
 
     /** Whether this server is a cluster node. A cluster may consist of a single node. */
     public boolean isOn() {
-        return !members.isEmpty() || !dataDirectory.isEmpty();
+        return !members.isEmpty();
+    }
+
+    boolean asksForMemory() {
+        return storage.equals("memory");
     }
 
     /** Returns the members with their ports, ordered by name. */
@@ -127,6 +137,11 @@ public record ClusterProperties(
 
     /** Rejects settings that contradict each other. */
     public void check() {
+        if (asksForMemory() && (isOn() || !dataDirectory.isEmpty())) {
+            String other = isOn() ? "members" : "data-directory = " + EscapedText.of(dataDirectory);
+            throw new StartException("flom.cluster.storage = memory contradicts flom.cluster." + other
+                    + "; remove one of the two settings");
+        }
         if (members.isEmpty()) {
             checkNoNode();
         } else {

@@ -40,6 +40,7 @@ public enum TextRule {
     CLIENT_AUTH("need, token or none", text -> text.matches("need|token|none")),
     PLAINTEXT_PORT("locks, http, or both, separated by a comma", text -> text.matches("locks|http")),
     TRANSPORT("epoll or io_uring", text -> text.equals("epoll") || text.equals("io_uring")),
+    STORAGE("disk or memory", text -> text.matches("disk|memory")),
     DEADLOCKS("end, report or ignore", text -> text.matches("end|report|ignore")),
     /**
      * Accepts any text here. {@link FlomProperties.Access#read} checks the rules, so that it can report the index of an

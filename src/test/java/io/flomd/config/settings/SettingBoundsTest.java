@@ -83,6 +83,8 @@ class SettingBoundsTest {
             arguments.add("--flom.cluster.members=n1=127.0.0.1" + port);
             arguments.add("--flom.cluster.node=n1");
             arguments.add("--flom.cluster.data-directory=" + directory);
+        } else {
+            arguments.add("--flom.cluster.storage=memory");
         }
         try (ConfigurableApplicationContext context = StartTest.start(arguments.toArray(String[]::new))) {
             LockServiceHealth health = context.getBean(LockServiceHealth.class);

@@ -25,7 +25,7 @@ public class Containers {
     @Bean
     @ServiceConnection("flomd")
     GenericContainer<?> flomd() {
-        return new GenericContainer<>("flomd").withExposedPorts(28015);
+        return new GenericContainer<>("flomd").withExposedPorts(28015).withEnv("FLOM_CLUSTER_STORAGE", "memory");
     }
 
     public static void main(String[] args) throws Exception {

@@ -63,6 +63,9 @@ final class Servers implements AutoCloseable {
                 "--flom.discovery.enabled=false",
                 "--server.port=0"));
         command.addAll(List.of(more));
+        if (more.length == 0) {
+            command.add("--flom.cluster.storage=memory");
+        }
         return command;
     }
 
