@@ -63,6 +63,12 @@ class ConnectionPoolTest {
 
     @Test
     void holdsTenThousandLocksOnSixteenConnections() throws Exception {
+        // The threads swap connections. With the default limit, one could fill up and rightly cause a seventeenth.
+        client.close();
+        client = new FlomClient(ClientSettings.builder(
+                        new ServerAddress.Tcp("127.0.0.1", server.address().getPort()))
+                .maxLocksPerConnection(10_000)
+                .build());
         ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS);
         List<CompletableFuture<List<HeldLock>>> all = new ArrayList<>();
         for (int t = 0; t < CONNECTIONS; t++) {
