@@ -37,7 +37,8 @@ class BackupAndRestoreIT {
     void documentedRecoveryProceduresSucceed(@TempDir Path root) throws IOException {
         SystemRequirements.requireNamespaces("cp", "curl", "ip", "sed", "sysctl");
         String restore = PageBlocks.with("initContainers:", PAGE);
-        RenderedChart chart = Chart.renderValues("cluster: {enabled: true}\nconfig: {flom: {cluster: {restart-grace: 1m}}}\n" + restore + "\n");
+        RenderedChart chart = Chart.renderValues(
+                "cluster: {enabled: true}\nconfig: {flom: {cluster: {restart-grace: 1m}}}\n" + restore + "\n");
         Map<String, Map<String, String>> secrets = new HashMap<>();
         try (PodsOnHosts pods = new PodsOnHosts(chart, root, secrets)) {
             Host first = pods.anyHost();

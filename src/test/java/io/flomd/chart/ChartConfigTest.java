@@ -47,6 +47,14 @@ class ChartConfigTest {
         }
     }
 
+    @Test
+    void defaultChartRunsPersistentSingleServer() throws Exception {
+        try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
+            assertThat(context.getBean(LockServiceHealth.class).health().getDetails())
+                    .containsEntry("durability", "on this server's disk");
+        }
+    }
+
     /** An Istio sidecar forwards all remote clients from 127.0.0.6. */
     @Test
     void deniesLocalhostPrivilegesToClientsForwardedByASidecar(CapturedOutput output) throws Exception {

@@ -34,14 +34,17 @@ public record DefaultPod(Map<String, String> variables, Map<String, Path> mounts
         for (Volume volume : chart.pods().getSpec().getVolumes()) {
             Path directory = folder.resolve(volume.getName());
             if (volume.getConfigMap() != null) {
-                ConfigMap files = chart.named(ConfigMap.class, volume.getConfigMap().getName());
+                ConfigMap files =
+                        chart.named(ConfigMap.class, volume.getConfigMap().getName());
                 for (Map.Entry<String, String> file : files.getData().entrySet()) {
                     Files.writeString(directory.resolve(file.getKey()), file.getValue());
                 }
             } else if (volume.getSecret() != null) {
                 Secret files = chart.named(Secret.class, volume.getSecret().getSecretName());
                 for (Map.Entry<String, String> file : files.getData().entrySet()) {
-                    Files.write(directory.resolve(file.getKey()), Base64.getDecoder().decode(file.getValue()));
+                    Files.write(
+                            directory.resolve(file.getKey()),
+                            Base64.getDecoder().decode(file.getValue()));
                 }
             } else {
                 mounts.values().remove(directory);

@@ -109,12 +109,7 @@ class HelmUpgradeIT {
 
     /** Certificates and firewalls of an installation may allow no other address. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "--reset-then-reuse-values",
-                "-f OLD",
-                "-f helm/flomd/examples/host-network.yaml"
-            })
+    @ValueSource(strings = {"--reset-then-reuse-values", "-f OLD", "-f helm/flomd/examples/host-network.yaml"})
     void keepsAnnouncingHostIpAfterUpgrade(String values) {
         String old = folder.resolve("helm/flomd/examples/host-network.yaml").toString();
         String options = " --set cluster.enabled=false,serviceMonitor.enabled=false,prometheusRule.enabled=false";

@@ -136,7 +136,8 @@ final class PodsOnHosts implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(List.of("env", "-i", "-C", working.toString(), "PATH=" + System.getenv("PATH")));
         for (EnvVar variable : chart.container().getEnv()) {
-            command.add(variable.getName() + "=" + mounted(chart.pods().getSpec(), folder, value(variable, pod, address)));
+            command.add(
+                    variable.getName() + "=" + mounted(chart.pods().getSpec(), folder, value(variable, pod, address)));
         }
         command.addAll(List.of(
                 "JAVA_HOME=" + System.getProperty("java.home"),

@@ -77,10 +77,8 @@ class PrometheusQueriesTest {
     void scrapeAServiceInUse(@TempDir Path directory) throws Exception {
         SystemRequirements.requireInterfaceLo();
         RenderedChart chart = Chart.render("host-network");
-        try (ConfigurableApplicationContext context = ChartService.start(
-                chart,
-                directory,
-                "--flom.network.network-interface=lo")) {
+        try (ConfigurableApplicationContext context =
+                ChartService.start(chart, directory, "--flom.network.network-interface=lo")) {
             await().atMost(Duration.ofMinutes(2))
                     .until(() ->
                             context.getBean(LockServiceHealth.class).status().isReady());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Probe;
 import io.flomd.network.Host;
 import io.flomd.network.RunningProcess;
 import io.flomd.testing.ProcessTrees;
@@ -51,6 +52,7 @@ class SinglePodBackupIT {
     private Path root;
 
     private final List<RunningProcess> processes = new ArrayList<>();
+    private final RenderedChart chart = Chart.renderValues("config: {flom: {cluster: {restart-grace: 1m}}}");
     private KubernetesApi api;
     private PodsOnHosts pods;
     private Host client;
@@ -62,7 +64,7 @@ class SinglePodBackupIT {
         Chart.copyTo(root.resolve(Chart.DIRECTORY));
         RunningProcess helm = shell("helm install flomd helm/flomd");
         assertThat(helm.awaitEnd(LIMIT)).as(helm.text()).isZero();
-        pods = new PodsOnHosts(Chart.renderValues("config: {flom: {cluster: {restart-grace: 1m}}}"), root, Map.of());
+        pods = new PodsOnHosts(chart, root, Map.of());
         client = pods.host("client", "10.77.0.9");
     }
 
@@ -90,20 +92,27 @@ class SinglePodBackupIT {
         assertThat(runOnce("/after")).contains("working");
         RunningProcess unknown = hold("/unknown");
         follow("tar x node");
-        resume();
-
-        // Kubernetes would restart a pod that is not live, and would send no clients to one that is not ready.
-        for (String probe : List.of("liveness", "readiness")) {
-            await().atMost(LIMIT)
-                    .until(() -> client.run("curl", "-s", "http://10.77.0.1:8080/actuator/health/" + probe)
-                            .contains("\"UP\""));
+        assertThat(initContainers()).isEmpty();
+        pods.start(POD);
+        pods.await("clients must wait for", POD);
+        pods.await("is up after", POD);
+        for (Probe probe :
+                List.of(chart.container().getStartupProbe(), chart.container().getLivenessProbe())) {
+            assertThat(client.run(
+                            "curl",
+                            "-s",
+                            "http://10.77.0.1:8080" + probe.getHttpGet().getPath()))
+                    .as("Kubernetes does not restart a server that waits")
+                    .contains("\"UP\"");
         }
-        assertThat(runOnce("/unknown")).contains("working");
+
+        pods.awaitClients();
         assertThat(unknown.isAlive())
                 .as("the holder that the backup does not know still runs")
                 .isFalse();
         assertThat(runOnce("/before")).doesNotContain("working");
         assertThat(runOnce("/after")).contains("working");
+        assertThat(runOnce("/unknown")).contains("working");
         assertThat(pods.volume(POD)).isDirectoryContaining("glob:**/before-restore.*");
     }
 

@@ -79,7 +79,8 @@ record Cell(Layout layout, Launch launch, boolean proxied, Fault fault, Moment m
     }
 
     String name() {
-        return String.join("/", word(launch == Launch.CONFIGURED ? layout : launch), route(), word(fault), word(moment));
+        return String.join(
+                "/", word(launch == Launch.CONFIGURED ? layout : launch), route(), word(fault), word(moment));
     }
 
     static String word(Enum<?> constant) {

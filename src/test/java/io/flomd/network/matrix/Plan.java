@@ -20,7 +20,9 @@ record Plan(List<Cell> cells) {
 
     /** Returns the same cell for all cells of a group. */
     private static Cell representative(Cell cell) {
-        return needsOwnServers(cell) ? cell : new Cell(cell.layout(), cell.launch(), false, cell.fault(), Moment.HOLDING);
+        return needsOwnServers(cell)
+                ? cell
+                : new Cell(cell.layout(), cell.launch(), false, cell.fault(), Moment.HOLDING);
     }
 
     private static boolean needsOwnServers(Cell cell) {

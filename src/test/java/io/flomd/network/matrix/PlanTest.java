@@ -14,7 +14,9 @@ class PlanTest {
         assertThat(plans).flatMap(Plan::cells).containsExactlyInAnyOrderElementsOf(Cell.all());
         assertThat(plans)
                 .allSatisfy(plan -> assertThat(plan.cells())
-                        .allMatch(cell -> cell.layout() == plan.layout() && cell.launch() == plan.launch() && cell.fault() == plan.fault()));
+                        .allMatch(cell -> cell.layout() == plan.layout()
+                                && cell.launch() == plan.launch()
+                                && cell.fault() == plan.fault()));
     }
 
     @Test

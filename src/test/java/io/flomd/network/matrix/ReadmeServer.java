@@ -101,7 +101,10 @@ final class ReadmeServer {
             if (line.startsWith("FROM ")) {
                 words.clear();
             } else if (line.startsWith(kind + " ")) {
-                words.addAll(List.of(line.substring(kind.length()).replaceAll("[\\[\\]\",]", " ").strip().split(" +")));
+                words.addAll(List.of(line.substring(kind.length())
+                        .replaceAll("[\\[\\]\",]", " ")
+                        .strip()
+                        .split(" +")));
             }
         }
         return words;
