@@ -6,7 +6,7 @@ discovery:
   # Give the clients the same name, as ServiceName in flom.conf.
   serviceName: locks.example.com
   networkInterface: eth0
-  # Add this line if the clients cannot reach a host's primary address:
+  # Add this line if original FLoM clients cannot reach a host's primary address:
   # advertisedAddress: interface
 # Run only on hosts that are in the clients' network.
 nodeSelector:

@@ -4,7 +4,7 @@ discovery:
   # Give the clients the same name, as ServiceName in flom.conf.
   serviceName: locks.example.com
   networkInterface: eth0
-  # Add this line if the clients cannot reach a host's primary address:
+  # Add this line if original FLoM clients cannot reach a host's primary address:
   # advertisedAddress: interface
 # Pin the pod to one host, because clients may be configured with its address.
 nodeSelector:

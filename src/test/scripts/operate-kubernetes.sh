@@ -97,7 +97,7 @@ step 'it is uninstalled' helm/flomd/README.md 'helm uninstall' gone
 step 'three nodes are installed' helm/flomd/README.md '--create-namespace --set cluster.enabled=true' tested
 step 'a client takes a lock' helm/flomd/README.md 'change()' take
 step 'three nodes become five' helm/flomd/README.md 'cluster.nodes=5' ready 5
-step 'five nodes become three' helm/flomd/README.md 'cluster.nodes=3' ready 3
+step 'five nodes become three' helm/flomd/README.md 'lead flomd-0 shrinking' ready 3
 step 'a lost volume is replaced' helm/flomd/README.md 'delete pvc data-flomd-2' ready 3
 step 'two lost volumes are replaced' helm/flomd/README.md 'delete pvc data-flomd-1 data-flomd-2' recovered
 step 'one node is backed up' helm/flomd/README.md 'kubectl debug' ready 3
