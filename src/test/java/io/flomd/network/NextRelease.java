@@ -29,7 +29,7 @@ final class NextRelease {
                     "src/main/java/io/flomd/table/TableState.java",
                     "<init>",
                     "level",
-                    "System.setProperty(\"" + REACHED + "\" + level, \"\"); $"),
+                    "(System.setProperty(\"" + REACHED + "\" + level, \"\") == null ? $ : $)"),
             new Change(
                     "src/main/java/io/flomd/table/CommandApplier.java",
                     "onRaiseLevel",
