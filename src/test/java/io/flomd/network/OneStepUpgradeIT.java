@@ -109,13 +109,6 @@ class OneStepUpgradeIT {
         nodes.kill("n3");
         nodes.kill("n1");
         Files.createFile(nodes.directory("n1").resolve("continue-alone"));
-        for (String name : List.of("n1", "n2", "n3")) {
-            nodes.install(
-                    name,
-                    PackagedService.arguments(),
-                    Stream.concat(Stream.of(PATIENT), Stream.of("--flom.cluster.restart-grace=0s"))
-                            .toArray(String[]::new));
-        }
         nodes.start("n1");
         nodes.awaitReady("n1");
         nodes.start("n3");
@@ -146,7 +139,10 @@ class OneStepUpgradeIT {
     }
 
     private void upgrade(String name) {
-        nodes.install(name, PackagedService.arguments(), PATIENT);
+        // No job runs, so a recovery need not wait for the grace time.
+        String[] settings = Stream.concat(Stream.of(PATIENT), Stream.of("--flom.cluster.restart-grace=0s"))
+                .toArray(String[]::new);
+        nodes.install(name, PackagedService.arguments(), settings);
         nodes.start(name);
     }
 
