@@ -212,8 +212,12 @@ flom:
     # Whether the server replies to discovery queries. Allowed: true or false
     enabled: true
     # Name of this lock service, the same on all nodes of a cluster. Clients that are given the name ignore all other
-    # servers. Allowed: empty (none), or a name in the form of a host name, such as production or locks.example.com
+    # servers, and clients without a name refuse this one.
+    # Allowed: empty (none), or a name in the form of a host name, such as production or locks.example.com
     service-name: ""
+    # Whether clients without a service name may use this server although it has one. Set it while you give the name to
+    # the clients of a live service. Allowed: true or false
+    welcome-unnamed-clients: false
     # Host name or address that the server announces to clients. By default, the server announces the address that it
     # listens on. Allowed: empty, a host name or an IP address
     advertised-address: ""
@@ -234,7 +238,7 @@ flom:
 
   # Limits of the HTTP server.
   http:
-    # Names accepted in the Host header, in addition to IP addresses, localhost and this host's name.
+    # Names accepted in the Host header, in addition to IP addresses, localhost, this host's name and the service name.
     # Allowed: a host name or an IP address
     allowed-hosts: ""
     # Maximum number of lock listings served concurrently. Further requests get status 503. Allowed: 1 to 1000

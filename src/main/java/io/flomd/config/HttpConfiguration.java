@@ -197,12 +197,14 @@ class HttpConfiguration {
     @Bean
     BrowserSecurityFilter browserSecurityFilter(
             FlomProperties.Http http,
+            FlomProperties.Discovery discovery,
             ClusterProperties cluster,
             TlsProperties tls,
             @Nullable ReloadingTls<SslContext> certificate,
             ApiMeters listener) {
         List<String> names = new ArrayList<>(http.allowedHosts());
         names.add(hostName());
+        names.add(discovery.serviceName());
         if (certificate != null && tls.needsToken()) {
             names.addAll(certificate.names().alternativeNames());
         }

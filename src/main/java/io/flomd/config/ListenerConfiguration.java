@@ -256,6 +256,7 @@ class ListenerConfiguration {
             ObjectProvider<Drain> drain,
             Meters meters,
             FatalErrorHandler fatalErrors) {
+        discovery.check();
         if (!discovery.enabled() || daemon.multicastAddress().isEmpty()) {
             return null;
         }
@@ -277,7 +278,7 @@ class ListenerConfiguration {
         TableIdentity inMemory = new TableIdentity(
                 UUID.randomUUID().toString(), isTemporary ? TableIdentity.Kind.TEMPORARY : TableIdentity.Kind.SINGLE);
         TableClaim claim = new TableClaim(
-                () -> named(cluster == null ? inMemory : cluster.table(), discovery.serviceName()),
+                () -> named(cluster == null ? inMemory : cluster.table(), discovery),
                 server::address,
                 // The drain is looked up lazily, because Spring would otherwise stop the responder before the
                 // drain.
@@ -296,8 +297,11 @@ class ListenerConfiguration {
         return responder;
     }
 
-    private static @Nullable TableIdentity named(@Nullable TableIdentity table, String service) {
-        return table == null || service.isEmpty() ? table : new TableIdentity(table.id(), table.kind(), service);
+    private static @Nullable TableIdentity named(@Nullable TableIdentity table, FlomProperties.Discovery discovery) {
+        return table == null || discovery.serviceName().isEmpty()
+                ? table
+                : new TableIdentity(
+                        table.id(), table.kind(), discovery.serviceName(), discovery.welcomeUnnamedClients());
     }
 
     /**

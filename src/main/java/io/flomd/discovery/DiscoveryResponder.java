@@ -253,8 +253,7 @@ public final class DiscoveryResponder implements SmartLifecycle {
     /**
      * Settings of the responder.
      *
-     * @param networkInterface name of the only interface to join; if empty, the responder joins on loopback and on all
-     *     interfaces that support multicast
+     * @param networkInterface name of the only interface to join; if empty, the responder joins on all interfaces
      * @param unicastAddress configured address of the lock listener, sent to clients
      * @param advertisedAddress address sent to clients instead; empty for none
      * @param maxDatagramBytes longest accepted query
@@ -283,7 +282,9 @@ public final class DiscoveryResponder implements SmartLifecycle {
 
         /** Encodes the answer to a client, with the address of the lock listener. */
         byte[] answer(InetSocketAddress accepting, @Nullable TableIdentity table) {
-            return MessageWriter.encode(new DiscoverAnswer(hostFor(accepting), accepting.getPort(), table));
+            String host = hostFor(accepting);
+            boolean isWildcard = !host.isEmpty() && accepting.getAddress().isAnyLocalAddress();
+            return MessageWriter.encode(new DiscoverAnswer(host, accepting.getPort(), table, isWildcard));
         }
 
         /**

@@ -37,12 +37,9 @@ record HostInterfaces(List<NetworkInterface> joinable, Set<InetAddress> addresse
             try {
                 if (candidate.isUp()) {
                     names.add(candidate.getName());
-                    // Include the loopback interface explicitly. It lacks the multicast flag, but Linux delivers
-                    // multicast on it anyway.
-                    boolean isWanted = only == null
-                            ? candidate.supportsMulticast() || candidate.isLoopback()
-                            : only.equals(candidate.getName());
-                    if (hasFamily && isWanted) {
+                    // The multicast flag is no criterion. Loopback and some VLAN devices lack it, but Linux delivers
+                    // multicast on them anyway.
+                    if (hasFamily && (only == null || only.equals(candidate.getName()))) {
                         joinable.add(candidate);
                     }
                 }

@@ -102,10 +102,10 @@ public final class TableClaim {
     }
 
     private static boolean isOtherService(TableIdentity own, @Nullable TableIdentity other) {
-        return own.service() != null
+        return own.requiresName()
                 && other != null
-                && other.service() != null
-                && !own.service().equalsIgnoreCase(other.service());
+                && other.requiresName()
+                && !Objects.requireNonNull(own.service()).equalsIgnoreCase(other.service());
     }
 
     /** Takes the answers to a query that was sent with this identity. */

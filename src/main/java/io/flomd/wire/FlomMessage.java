@@ -297,12 +297,13 @@ public sealed interface FlomMessage {
      * @param address host to connect to; empty for the sender of the answer
      * @param port TCP port
      * @param table null for FLoM and for releases before 1.1.0
+     * @param isWildcard whether the server listens on all addresses of its host, although it announces one
      */
     record DiscoverAnswer(
-            String address, int port, @Nullable TableIdentity table) implements FlomMessage {
+            String address, int port, @Nullable TableIdentity table, boolean isWildcard) implements FlomMessage {
         /** Creates an answer without an identity. */
         public DiscoverAnswer(String address, int port) {
-            this(address, port, null);
+            this(address, port, null, false);
         }
     }
 

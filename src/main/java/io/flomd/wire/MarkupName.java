@@ -43,6 +43,8 @@ enum MarkupName {
     TABLE,
     KIND,
     SERVICE,
+    UNNAMED,
+    WILDCARD,
     /**
      * The constants from here to {@code REASON}, and {@code DETACHED}, are attributes of leases; see
      * {@link LeaseRequestAttributes} and {@link LeaseReplyAttributes}.

@@ -69,6 +69,7 @@ final class MessageBuilder {
     private int step;
     private boolean shutdownSeen;
     private @Nullable TableIdentity table;
+    private boolean isWildcard;
 
     /**
      * Begins an element.
@@ -144,7 +145,12 @@ final class MessageBuilder {
         String id = text(MarkupName.TABLE);
         table = id == null
                 ? null
-                : new TableIdentity(id, TableIdentity.Kind.of(text(MarkupName.KIND)), text(MarkupName.SERVICE));
+                : new TableIdentity(
+                        id,
+                        TableIdentity.Kind.of(text(MarkupName.KIND)),
+                        text(MarkupName.SERVICE),
+                        int32(MarkupName.UNNAMED) != 0);
+        isWildcard = int32(MarkupName.WILDCARD) != 0;
         values.clear();
     }
 
@@ -174,7 +180,7 @@ final class MessageBuilder {
             }
             case DISCOVER_REQUEST -> new FlomMessage.DiscoverRequest(table);
             case DISCOVER_ANSWER ->
-                new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "network address"), port(), table);
+                new FlomMessage.DiscoverAnswer(required(text(ADDRESS), "network address"), port(), table, isWildcard);
             case SHUTDOWN -> {
                 required(shutdownSeen ? Boolean.TRUE : null, "shutdown element");
                 yield new FlomMessage.Shutdown(text(PEERID), int32(IMMEDIATE) != 0);

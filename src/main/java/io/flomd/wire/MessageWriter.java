@@ -77,9 +77,9 @@ public final class MessageWriter {
                 sink.put(CLOSE);
             }
         } else if (message instanceof FlomMessage.DiscoverRequest query) {
-            startDiscovery(sink, DISCOVER_8, query.table());
+            startDiscovery(sink, DISCOVER_8, query.table(), false);
         } else if (message instanceof FlomMessage.DiscoverAnswer answer) {
-            startDiscovery(sink, DISCOVER_16, answer.table());
+            startDiscovery(sink, DISCOVER_16, answer.table(), answer.isWildcard());
             sink.put(NETWORK).escaped(answer.address());
             sink.put(PORT.attribute).number(answer.port()).put(CLOSE);
         } else if (message instanceof FlomMessage.Shutdown shutdown) {
@@ -259,8 +259,9 @@ public final class MessageWriter {
         }
     }
 
-    /** Writes the identity on the msg element, because FLoM rejects unknown attributes on the network element. */
-    private static void startDiscovery(ByteSink sink, byte[] openStart, @Nullable TableIdentity table) {
+    /** Writes the extensions on the msg element, because FLoM rejects unknown attributes on the network element. */
+    private static void startDiscovery(
+            ByteSink sink, byte[] openStart, @Nullable TableIdentity table, boolean isWildcard) {
         sink.put(openStart);
         if (table != null) {
             sink.put(MarkupName.TABLE.attribute)
@@ -270,6 +271,12 @@ public final class MessageWriter {
             if (table.service() != null) {
                 sink.put(MarkupName.SERVICE.attribute).escaped(table.service());
             }
+            if (table.welcomesUnnamed()) {
+                sink.put(MarkupName.UNNAMED.attribute).number(1);
+            }
+        }
+        if (isWildcard) {
+            sink.put(MarkupName.WILDCARD.attribute).number(1);
         }
         sink.put(Bytes.ascii("\">"));
     }

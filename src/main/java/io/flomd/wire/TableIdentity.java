@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the same for all nodes of a cluster, and different for all other servers
  * @param service the name that the operator has given to the service, or null
+ * @param welcomesUnnamed whether clients without a service name may use the server although it has one
  */
-public record TableIdentity(String id, Kind kind, @Nullable String service) {
+public record TableIdentity(String id, Kind kind, @Nullable String service, boolean welcomesUnnamed) {
     /** Describes the valid service names. They have the form of a host name, so that a certificate can contain them. */
     public static final String SERVICE_NAMES =
             "a name in the form of a host name, such as production or locks.example.com";
@@ -21,7 +22,12 @@ public record TableIdentity(String id, Kind kind, @Nullable String service) {
 
     /** Creates the identity of a server without a service name. */
     public TableIdentity(String id, Kind kind) {
-        this(id, kind, null);
+        this(id, kind, null, false);
+    }
+
+    /** Whether only clients that were given the service name may use the server. */
+    public boolean requiresName() {
+        return service != null && !welcomesUnnamed;
     }
 
     /** Whether the text is one of the {@link #SERVICE_NAMES}. */

@@ -25,8 +25,14 @@ import reactor.core.publisher.Mono;
 @ExtendWith(OutputCaptureExtension.class)
 class HttpConfigurationTest {
     @ParameterizedTest
-    @CsvSource({"node-1.example, 200", "NODE-1.example:8080, 200", "node-2.example, 421"})
-    void acceptsNodeAddressInHostHeader(String host, int status, CapturedOutput output) {
+    @CsvSource({
+        "node-1.example, 200",
+        "NODE-1.example:8080, 200",
+        "node-2.example, 421",
+        "locks.example:8080, 200",
+        "staging.example, 421"
+    })
+    void acceptsNodeAddressAndServiceNameInHostHeader(String host, int status, CapturedOutput output) {
         TlsProperties tls;
         try (var context = Bound.run()) {
             tls = context.getBean(TlsProperties.class);
@@ -35,6 +41,7 @@ class HttpConfigurationTest {
         BrowserSecurityFilter filter = new HttpConfiguration()
                 .browserSecurityFilter(
                         new FlomProperties.Http(List.of(), 1, 1, Duration.ofSeconds(1), Duration.ofSeconds(1)),
+                        new FlomProperties.Discovery(true, "Locks.example", false, "", 1, 1, 1),
                         ClusterPropertiesTest.node("node-1.example:28017", "", "nodes"),
                         tls,
                         null,

@@ -1,12 +1,20 @@
 package io.flomd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.flomd.cli.CommandRun;
 import io.flomd.discovery.DiscoveryResponder;
+import io.flomd.server.FlomServer;
+import io.flomd.testing.ScriptedResponder;
+import io.flomd.wire.FlomMessage.DiscoverAnswer;
+import io.flomd.wire.MessageWriter;
+import io.flomd.wire.TableIdentity;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -76,6 +84,33 @@ class SecuredCommandTest {
 
             assertThat(run.exitStatus()).isEqualTo(99);
             assertThat(run.err()).contains("certificate", "billing");
+        }
+    }
+
+    @Test
+    void refusesWelcomeWithoutServiceName() {
+        assertThatThrownBy(() -> StartTest.start("--flom.discovery.welcome-unnamed-clients=true"))
+                .hasStackTraceContaining("welcome-unnamed-clients = true has no effect without a service name");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"production, 0, ''", "billing, 99, certificate"})
+    void checksCertificateAtSourceOfAnswerBeforeSendingToken(String name, int status, String message) throws Exception {
+        try (SecuredServer other = new SecuredServer(home, "--flom.discovery.service-name=" + name)) {
+            int port = other.context.getBean(FlomServer.class).address().getPort();
+            TableIdentity table = new TableIdentity("t", TableIdentity.Kind.SINGLE, name, false);
+            byte[] answer = MessageWriter.encode(new DiscoverAnswer("127.0.0.2", port, table, true));
+            try (ScriptedResponder responder = new ScriptedResponder(
+                    Collections.nCopies(10, List.of(new String(answer, StandardCharsets.UTF_8))))) {
+                CommandRun run = flom(
+                        other,
+                        "",
+                        "-A127.0.0.1 -P" + responder.port() + " --service-name=" + name + " "
+                                + tokenFile(SecuredServer.TOKEN) + " -- true");
+
+                assertThat(run.exitStatus()).as(run.err()).isEqualTo(status);
+                assertThat(run.err()).contains(message);
+            }
         }
     }
 

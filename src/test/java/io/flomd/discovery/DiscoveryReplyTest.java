@@ -36,6 +36,14 @@ class DiscoveryReplyTest {
         assertThat(encoded("192.0.2.7", "127.0.0.1", "127.0.0.1", 28015)).contains("address=\"192.0.2.7\"");
     }
 
+    @ParameterizedTest
+    @CsvSource({"192.0.2.7, 0.0.0.0, true", "192.0.2.7, ::, true", "192.0.2.7, 192.0.2.8, false", "'', 0.0.0.0, false"})
+    void offersSourceAddressOnlyIfServerListensOnAllAddresses(String advertised, String bound, boolean offers)
+            throws Exception {
+        assertThat(encoded(advertised, bound, bound, 28015).contains("step=\"16\" wildcard=\"1\">"))
+                .isEqualTo(offers);
+    }
+
     private static String encoded(String advertised, String configured, String bound, int port)
             throws UnknownHostException {
         DiscoveryResponder.Settings settings = TestResponder.settings()

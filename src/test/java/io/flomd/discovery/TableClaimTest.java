@@ -31,7 +31,8 @@ class TableClaimTest {
     private static List<Answer> answers(TableClaim asker, List<TableClaim> group) {
         return group.stream()
                 .filter(other -> other.listenerFor(asker.identity()) != null)
-                .map(other -> new Answer(new Discovery.Found(other.identity().id(), 1, null), other.identity(), "", 0))
+                .map(other ->
+                        new Answer(new Discovery.Found(other.identity().id(), 1, null), null, other.identity(), "", 0))
                 .toList();
     }
 
@@ -112,10 +113,23 @@ class TableClaimTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"live, test, 0", "live, LIVE, 1", "live, , 1", ", test, 1", ", , 1"})
-    void otherTableIsAConflictUnlessBothHaveDifferentServiceNames(String own, String other, long conflicts) {
-        TableClaim claim = new TableClaim(() -> new TableIdentity("a", Kind.SINGLE, own), () -> LISTENER, drains::add);
-        survey(claim, new TableClaim(() -> new TableIdentity("b", Kind.SINGLE, other), () -> LISTENER, drains::add));
+    @CsvSource({
+        "live, false, test, false, 0",
+        "live, true, test, false, 1",
+        "live, false, test, true, 1",
+        "live, false, LIVE, false, 1",
+        "live, false, , false, 1",
+        ", false, test, false, 1",
+        ", false, , false, 1"
+    })
+    void otherTableIsAConflictUnlessBothRequireDifferentServiceNames(
+            String own, boolean welcomes, String other, boolean otherWelcomes, long conflicts) {
+        TableClaim claim =
+                new TableClaim(() -> new TableIdentity("a", Kind.SINGLE, own, welcomes), () -> LISTENER, drains::add);
+        survey(
+                claim,
+                new TableClaim(
+                        () -> new TableIdentity("b", Kind.SINGLE, other, otherWelcomes), () -> LISTENER, drains::add));
         assertThat(claim.otherTables()).hasSize(1);
         assertThat(claim.conflicts()).isEqualTo(conflicts);
     }

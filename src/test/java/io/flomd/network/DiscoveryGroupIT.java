@@ -137,6 +137,63 @@ class DiscoveryGroupIT {
     }
 
     @Test
+    void jobsOutlastRestartBesideNeighbourAndNewOnesNeverUseNamedOne() throws IOException {
+        Host own = host(1);
+        String data = "flom.cluster.data-directory=" + folder.resolve("data");
+        RunningProcess server = FlomdServer.launch(own, 28_015, OPEN, data);
+        awaitText(server, "is up after");
+        Host client = host(2);
+        String discover = "-A " + GROUP + " -d 0 -D 20";
+        String job = "echo working; until [ -e done ]; do sleep 0.1; done";
+        List<RunningProcess> jobs =
+                List.of(flom(client, discover + " -r /a", job), flom(client, discover + " -r /b --lease", job));
+        jobs.forEach(running -> awaitText(running, "working"));
+        FlomdServer named = FlomdServer.start(host(3), 28_015, OPEN, "flom.discovery.service-name=staging.example.com");
+
+        server.process().toHandle().destroy();
+        end(server, 0);
+        for (String action : List.of(" -r /a --without-server=run -- echo ran", " --show")) {
+            assertThat(end(flom(client, "-A " + GROUP + " -D 4" + action, ""), 99))
+                    .contains("10.77.0.3:28015 (service staging.example.com)", "--service-name")
+                    .doesNotContain("ran\n");
+        }
+        named.close();
+        FlomdServer.start(host(4), 28_015, OPEN).awaitLog("is up after", LIMIT);
+        // The server returns at another address, so only its identity can lead the jobs to it.
+        awaitText(FlomdServer.launch(host(5), 28_015, OPEN, data), "is up after");
+
+        await().atMost(LIMIT)
+                .until(() -> !jobs.stream().allMatch(RunningProcess::isAlive)
+                        || client.run("ss", "-Htn", "state", "established", "dst", "10.77.0.5")
+                                        .lines()
+                                        .count()
+                                >= 2);
+        Files.createFile(folder.resolve("done"));
+        jobs.forEach(running -> end(running, 0));
+    }
+
+    @Test
+    void clientWithoutNameUsesWelcomingServerAtSourceOfItsAnswer() throws IOException {
+        Host server = host(1);
+        FlomdServer.start(
+                server,
+                28_015,
+                OPEN,
+                "flom.discovery.service-name=locks.example.com",
+                "flom.discovery.welcome-unnamed-clients=true",
+                "flom.discovery.advertised-address=10.78.0.1");
+        Host client = host(2);
+        String discover = "-A " + GROUP + " -d 0 -D 20";
+        assertThat(end(flom(client, discover + " -r /job", "ss -Htn"), 0)).contains("10.77.0.1");
+        assertThat(end(flom(client, discover + " --show", ""), 99))
+                .contains("http://10.78.0.1:8080", "http://10.77.0.1:8080");
+
+        // The server's host forwards nothing, so connection requests for the announced address now get no answer.
+        client.defaultRoute("via", "10.77.0.1");
+        assertThat(end(flom(client, discover + " -r /job -o 0", "ss -Htn"), 0)).contains("10.77.0.1");
+    }
+
+    @Test
     void temporaryServerGivesWayWhenItsJobHasFinished() throws IOException {
         RunningProcess first = holder(host(2), "-A " + GROUP + " -d 10m");
         awaitText(first, "working");

@@ -62,6 +62,21 @@ class DiscoveryNetworkIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"239.255.0.1, 0.0.0.0", "ff15::f10d, ::"})
+    void clientAndServerUseInterfacesWithoutMulticastFlag(String group, String listenAddress) {
+        Switch lan = networks.network("lan");
+        Host server = host(lan, "one", "10.77.0.1");
+        Host client = host(lan, "two", "10.77.0.2");
+        client.plug(networks.network("containers"), "docker0", "172.17.0.1/16", "fd17::1/64");
+        server.run("ip", "link", "set", "eth0", "multicast", "off");
+        client.run("ip", "link", "set", "eth0", "multicast", "off");
+        start(server, "flom.daemon.unicast-address=" + listenAddress, "flom.daemon.multicast-address=" + group);
+        FoundServer found = FoundServer.search(client, group, PORT);
+        assertThat(found.host()).isIn("10.77.0.1", "fd77:0:0:0:0:0:0:1");
+        found.lockFrom(client);
+    }
+
+    @ParameterizedTest
     @CsvSource({"2, 500", "7, 300"})
     void clientGivesUpAfterConfiguredAttemptsWhenNoServerAnswers(int attempts, int timeoutMillis) {
         Switch lan = networks.network("lan");

@@ -117,6 +117,9 @@ class MessageWriterTest {
         assertThat(RecordedMessages.read(encode(answer))).isEqualTo(answer);
         DiscoverAnswer discovered = new DiscoverAnswer(text, 65_535);
         assertThat(RecordedMessages.read(encode(discovered))).isEqualTo(discovered);
+        DiscoverAnswer extended =
+                new DiscoverAnswer(text, 1, new TableIdentity("t", TableIdentity.Kind.SINGLE, "live", true), true);
+        assertThat(RecordedMessages.read(encode(extended))).isEqualTo(extended);
         Shutdown shutdown = new Shutdown(text, true);
         assertThat(RecordedMessages.read(encode(shutdown))).isEqualTo(shutdown);
     }

@@ -26,7 +26,8 @@ record DiscoveredHosts(CommandSettings settings, Output output) {
     List<String> of(boolean hasToken) throws CommandFailure {
         ServerAddress.Multicast target = settings.multicastServer();
         List<String> hosts = discover(target).stream()
-                .map(answer -> answer.place().host())
+                .flatMap(answer -> answer.places().stream())
+                .map(Discovery.Found::host)
                 .filter(host -> host.matches("[\\w.:%-]+"))
                 .distinct()
                 .toList();

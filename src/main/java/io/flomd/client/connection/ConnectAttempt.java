@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * client is closed.
  */
 public final class ConnectAttempt implements Abandonable {
-    final Failover.Attempt plan;
+    public final Failover.Attempt plan;
     /** Used only by the connecting thread. */
     public final Candidates candidates;
 

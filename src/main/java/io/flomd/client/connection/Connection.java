@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.flomd.client.ClientObserver;
 import io.flomd.client.FlomException;
 import io.flomd.client.Internals;
+import io.flomd.client.failover.Home;
 import io.flomd.client.failover.SessionTimeout;
 import io.flomd.client.transport.AsyncThreads;
 import io.flomd.client.transport.ChangeSignal;
@@ -73,6 +74,9 @@ public final class Connection {
      */
     private @Nullable Connection owner = this;
 
+    /** Set by the {@link Connector}, and again when the session is resumed. */
+    volatile @Nullable Home home;
+
     private volatile Transport transport;
     private volatile boolean hasSentCompound;
 
@@ -98,6 +102,11 @@ public final class Connection {
             transport.close();
             throw e;
         }
+    }
+
+    /** Returns the lock table to which discovery has led this connection, or null. */
+    public @Nullable Home home() {
+        return home;
     }
 
     private void read() {

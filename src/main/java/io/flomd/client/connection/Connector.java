@@ -10,6 +10,7 @@ import io.flomd.client.ServerAddress;
 import io.flomd.client.ServerUnavailableException;
 import io.flomd.client.failover.AddressOrder;
 import io.flomd.client.failover.Failover;
+import io.flomd.client.failover.Home;
 import io.flomd.client.transport.TcpTransport;
 import io.flomd.client.transport.Transport;
 import io.flomd.client.transport.UnixTransport;
@@ -34,13 +35,28 @@ public final class Connector {
     /** Longest path of a Unix domain socket that the system accepts, in bytes. */
     static final int MAX_SOCKET_PATH_BYTES = 107;
 
-    /** An open transport, and the number of server addresses that could have been tried when it was opened. */
-    record Reached(Transport transport, int addressCount) {}
+    /** For how long the lock table at a discovered address counts as known. This limits the rate of queries. */
+    static final long IDENTIFIED_NANOS = 2_000_000_000;
+
+    /**
+     * An open transport.
+     *
+     * @param addressCount the number of server addresses that could have been tried when it was opened
+     * @param home null unless the server was discovered
+     */
+    record Reached(
+            Transport transport, int addressCount, @Nullable Home home) {
+        Reached(Transport transport, int addressCount) {
+            this(transport, addressCount, null);
+        }
+    }
 
     private final ClientSettings settings;
     private final ClientObserver observer;
     private final @Nullable TlsHandshake tls;
     private final AddressOrder order;
+    /** When the remembered server was last asked for its lock table. */
+    private volatile long identifiedNanos;
 
     /** Creates a connector that belongs to no client. */
     Connector(ClientSettings settings, ClientObserver observer) {
@@ -79,12 +95,15 @@ public final class Connector {
     }
 
     private Connection start(Reached reached) {
-        return Connection.start(reached.transport(), reached.addressCount(), observer);
+        Connection connection = Connection.start(reached.transport(), reached.addressCount(), observer);
+        connection.home = reached.home();
+        return connection;
     }
 
     /** Remembers a discovered server, so that the next connection tries it before running discovery. */
-    void remember(Discovery.Found place) {
-        order.onDiscovered(place);
+    void remember(Home server, long answeredNanos) {
+        identifiedNanos = answeredNanos;
+        order.onDiscovered(server);
     }
 
     private Reached open(ConnectAttempt connectAttempt) {
@@ -151,11 +170,18 @@ public final class Connector {
      */
     private Reached openTcp(
             String host, int port, @Nullable NetworkInterface scope, ConnectAttempt connectAttempt, int others) {
-        return openFirst(host, port, preferredFirst(HostResolver.resolve(host, port, scope)), connectAttempt, others);
+        return openFirst(
+                host, port, preferredFirst(HostResolver.resolve(host, port, scope)), connectAttempt, others, 0);
     }
 
+    /** @param detours the number of further addresses that are tried only if no connection can be established */
     Reached openFirst(
-            String host, int port, List<InetSocketAddress> addresses, ConnectAttempt connectAttempt, int others) {
+            String host,
+            int port,
+            List<InetSocketAddress> addresses,
+            ConnectAttempt connectAttempt,
+            int others,
+            int detours) {
         Exception last = null;
         int left = others + addresses.size();
         for (InetSocketAddress address : addresses) {
@@ -164,7 +190,8 @@ public final class Connector {
                 continue;
             }
             try {
-                return new Reached(openAddress(host, address, left + 1, connectAttempt), others + addresses.size());
+                return new Reached(
+                        openAddress(host, address, left + 1, detours, connectAttempt), others + addresses.size());
             } catch (IOException | FlomException e) {
                 // A server that refuses this client says more than an address without a server.
                 last = last instanceof FlomException ? last : e;
@@ -177,11 +204,12 @@ public final class Connector {
         throw new ServerUnavailableException("no server at " + TcpTransport.text(host, port) + why, last);
     }
 
-    private Transport openAddress(String host, InetSocketAddress address, int left, ConnectAttempt connectAttempt)
+    private Transport openAddress(
+            String host, InetSocketAddress address, int left, int detours, ConnectAttempt connectAttempt)
             throws IOException {
         String place = TcpTransport.text(address);
         observer.onConnecting(place);
-        Duration limit = Duration.ofNanos(connectAttempt.plan.connectNanos(settings, left));
+        Duration limit = Duration.ofNanos(connectAttempt.plan.connectNanos(settings, left + detours));
         Duration handshake = Duration.ofNanos(connectAttempt.plan.handshakeNanos(settings, left));
         TcpTransport tcp = TcpTransport.connect(address, limit, settings.keepalive(), connectAttempt);
         Transport transport = announced(tls == null ? tcp : tls.over(tcp, host, handshake));
@@ -210,16 +238,16 @@ public final class Connector {
 
     private Reached openDiscovered(
             ServerAddress.Multicast target, @Nullable NetworkInterface scope, ConnectAttempt connectAttempt) {
-        Discovery.Found known = order.discovered();
+        Discovery discovery = new Discovery(target, settings.serviceName(), scope, settings.discovery(), observer);
+        Home known = remembered(discovery, connectAttempt.plan.home());
         if (known != null) {
             try {
-                return openTcp(known.host(), known.port(), known.scope(), connectAttempt, 1);
+                return openPlace(known, connectAttempt, 1, 0);
             } catch (FlomException goneOrMovedOrNameless) {
                 // The server may have moved, so search again.
                 order.onDiscovered(null);
             }
         }
-        Discovery discovery = new Discovery(target, settings.serviceName(), scope, settings.discovery(), observer);
         List<Discovery.Answer> answers = Internals.findAll(discovery, connectAttempt);
         if (answers.isEmpty()) {
             throw new ServerUnavailableException(
@@ -230,7 +258,11 @@ public final class Connector {
             return openAnswered(answers, connectAttempt);
         } catch (ServerUnavailableException unreachable) {
             // Other nodes of a cluster may have answered too late, so ask once more and wait for them.
-            answers.forEach(answer -> connectAttempt.candidates.avoid(answer.server()));
+            for (Discovery.Answer answer : answers) {
+                answer.places()
+                        .forEach(place ->
+                                connectAttempt.candidates.avoid(TcpTransport.text(place.host(), place.port())));
+            }
             List<Discovery.Answer> slower = answers.get(0).is(TableIdentity.Kind.CLUSTER)
                     ? Internals.findAll(discovery, connectAttempt)
                     : List.of();
@@ -241,21 +273,72 @@ public final class Connector {
         }
     }
 
+    /**
+     * Returns the server to try before a new discovery, or null. It may have been replaced while the client was idle,
+     * and a new session would then look for the wrong table when it has to return.
+     *
+     * @param own the home of the session that needs the connection, or null
+     */
+    private @Nullable Home remembered(Discovery discovery, @Nullable Home own) {
+        Home known = order.discovered();
+        long now = System.nanoTime();
+        if (known == null) {
+            return null;
+        } else if (own != null) {
+            return own.isTable(known.table()) || own.isReplacedAt(known.place()) ? known : null;
+        } else if (known.table() != null && now - identifiedNanos >= IDENTIFIED_NANOS) {
+            identifiedNanos = now;
+            if (discovery.isOutdated(known)) {
+                order.onDiscovered(null);
+                return null;
+            }
+        }
+        return known;
+    }
+
     /** Connects to the first reachable one of the discovered servers. */
     private Reached openAnswered(List<Discovery.Answer> answers, ConnectAttempt connectAttempt) {
         FlomException first = null;
         for (int i = 0; i < answers.size(); i++) {
-            Discovery.Found place = answers.get(i).place();
             int others = Math.max(answers.size() - 1 - i, answers.get(i).is(TableIdentity.Kind.CLUSTER) ? 1 : 0);
             try {
-                Reached reached = openTcp(place.host(), place.port(), place.scope(), connectAttempt, others);
-                remember(place);
+                Reached reached = openAnswer(answers.get(i), connectAttempt, others);
+                remember(Objects.requireNonNull(reached.home()), answers.get(i).arrivedNanos());
                 // Further servers may exist, so always allow for a failover.
-                return new Reached(reached.transport(), Math.max(2, reached.addressCount() + i));
+                return new Reached(reached.transport(), Math.max(2, reached.addressCount() + i), reached.home());
             } catch (FlomException e) {
                 first = first == null ? e : first;
             }
         }
         throw Objects.requireNonNull(first);
+    }
+
+    /**
+     * Connects to the announced address or, if that is unreachable, to the source of the answer. The source is treated
+     * exactly as if the answer had announced it, so it passes the same checks, and a forged answer gains nothing.
+     */
+    private Reached openAnswer(Discovery.Answer answer, ConnectAttempt connectAttempt, int others) {
+        Discovery.Found source = answer.source();
+        try {
+            return openPlace(new Home(answer.place(), answer.table()), connectAttempt, others, source == null ? 0 : 1);
+        } catch (FlomException announced) {
+            FailureKind kind = FailureKind.of(announced);
+            if (source == null || (kind != FailureKind.NO_SERVER && kind != FailureKind.NO_PATH)) {
+                throw announced;
+            }
+            try {
+                return openPlace(new Home(source, answer.table()), connectAttempt, others, 0);
+            } catch (ServerUnavailableException e) {
+                throw new ServerUnavailableException(announced.getMessage() + "; " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private Reached openPlace(Home server, ConnectAttempt connectAttempt, int others, int detours) {
+        Discovery.Found place = server.place();
+        List<InetSocketAddress> addresses =
+                preferredFirst(HostResolver.resolve(place.host(), place.port(), place.scope()));
+        Reached reached = openFirst(place.host(), place.port(), addresses, connectAttempt, others, detours);
+        return new Reached(reached.transport(), reached.addressCount(), server);
     }
 }

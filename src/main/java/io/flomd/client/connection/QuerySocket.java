@@ -8,7 +8,6 @@ import io.flomd.wire.FlomMessage;
 import io.flomd.wire.MalformedMessageException;
 import io.flomd.wire.MessageReader;
 import io.flomd.wire.ReturnCode;
-import io.flomd.wire.TableIdentity;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -114,9 +113,8 @@ public final class QuerySocket implements Closeable {
         }
         for (NetworkInterface next : Collections.list(NetworkInterface.getNetworkInterfaces())) {
             try {
-                if (hasFamilyOfGroup(next)
-                        && next.isUp()
-                        && (next.supportsMulticast() || next.isPointToPoint() || next.isLoopback())) {
+                // The multicast flag is no criterion. Some VLAN devices lack it, but Linux sends multicast on them.
+                if (hasFamilyOfGroup(next) && next.isUp()) {
                     (next.isLoopback() ? loopback : networks).add(next);
                 }
             } catch (SocketException gone) {
@@ -138,16 +136,11 @@ public final class QuerySocket implements Closeable {
         return false;
     }
 
-    private static boolean isOfService(@Nullable TableIdentity table, @Nullable String serviceName) {
-        return serviceName == null || (table != null && serviceName.equalsIgnoreCase(table.service()));
-    }
-
     /**
-     * Returns the next valid answer of the named service (of any service, without a name), or null if none arrives by
-     * the deadline. An answer that is already waiting is returned even after the deadline, so that a client on a busy
-     * host misses none.
+     * Returns the next valid answer that passes the filter, or null if none arrives by the deadline. An answer that is
+     * already waiting is returned even after the deadline, so that a client on a busy host misses none.
      */
-    public Discovery.@Nullable Answer receive(@Nullable String serviceName, long deadlineNanos) {
+    public Discovery.@Nullable Answer receive(AnswerFilter filter, long deadlineNanos) {
         try {
             do {
                 socket.setSoTimeout((int) Math.max(
@@ -159,12 +152,9 @@ public final class QuerySocket implements Closeable {
                 socket.receive(received);
                 long arrivedNanos = System.nanoTime();
                 FlomMessage.DiscoverAnswer message = parse(received);
-                if (message != null && isOfService(message.table(), serviceName)) {
-                    return new Discovery.Answer(
-                            locate(message, received.getAddress()),
-                            message.table(),
-                            new String(received.getData(), 0, received.getLength(), StandardCharsets.UTF_8),
-                            arrivedNanos);
+                Discovery.Answer answer = message == null ? null : filter.apply(answerOf(message, arrivedNanos));
+                if (answer != null) {
+                    return answer;
                 }
                 observer.onDiscoveryIgnored((InetSocketAddress) received.getSocketAddress());
             } while (System.nanoTime() - deadlineNanos < 0);
@@ -203,10 +193,19 @@ public final class QuerySocket implements Closeable {
         }
     }
 
-    private Discovery.Found locate(FlomMessage.DiscoverAnswer message, InetAddress sender) {
+    private Discovery.Answer answerOf(FlomMessage.DiscoverAnswer message, long arrivedNanos) {
+        InetAddress sender = received.getAddress();
         NetworkInterface scope = sender instanceof Inet6Address v6 ? scopeOf(v6, networkInterface) : networkInterface;
-        String host = message.address().isEmpty() ? sender.getHostAddress() : message.address();
-        return new Discovery.Found(host, message.port(), scope);
+        Discovery.Found source = new Discovery.Found(sender.getHostAddress(), message.port(), scope);
+        String host = message.address().isEmpty() ? source.host() : message.address();
+        // Unless the server listens on all addresses, another one may have its port at the source address.
+        boolean offersSource = message.isWildcard() && !host.equals(source.host());
+        return new Discovery.Answer(
+                new Discovery.Found(host, message.port(), scope),
+                offersSource ? source : null,
+                message.table(),
+                new String(received.getData(), 0, received.getLength(), StandardCharsets.UTF_8),
+                arrivedNanos);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomException;
 import io.flomd.client.connection.ServerCalls.Attempts;
 import io.flomd.client.failover.Call;
+import io.flomd.client.failover.Home;
 import io.flomd.client.failover.Patience;
 import io.flomd.client.failover.ReleaseWait;
 import io.flomd.client.failover.SessionTimeout;
@@ -89,16 +90,34 @@ public final class Resumptions {
         long now = System.nanoTime();
         Patience patience = suspended.inSession(session -> session.resumePatience(settings, now));
         try {
-            calls.run(
-                    new Call(now, false, null, null, null),
-                    patience,
-                    (carrier, attempts) -> attempt(suspended, carrier, attempts) ? carrier : null);
+            calls.run(new Call(now, false, null, null, null), patience, new Return(suspended));
         } catch (FlomException promiseHasRunOut) {
             suspended.onNoServer();
             suspended.searchIfNeeded();
         } catch (RuntimeException | InterruptedException clientIsClosed) {
             suspended.onNoServer();
             report(List.of(suspended));
+        }
+    }
+
+    /** The search of one suspended session for its server. */
+    private final class Return implements ServerCalls.Exchange<Connection> {
+        private final Connection suspended;
+
+        Return(Connection suspended) {
+            this.suspended = suspended;
+        }
+
+        /** After the promise, any server may end the search, which would otherwise outlive a table that is gone. */
+        @Override
+        public @Nullable Home home() {
+            long now = System.nanoTime();
+            return suspended.inSession(session -> session.promisedNanos(now)) > 0 ? suspended.home : null;
+        }
+
+        @Override
+        public @Nullable Connection attempt(Connection carrier, Attempts attempts) throws InterruptedException {
+            return Resumptions.this.attempt(suspended, carrier, attempts) ? carrier : null;
         }
     }
 
@@ -125,6 +144,7 @@ public final class Resumptions {
             return false;
         }
         attempts.onAnswer(carrier);
+        suspended.home = carrier.home;
         if (suspended.isOver()) {
             carrier.closeAfterHandover(settings.nodeTimeout());
         }

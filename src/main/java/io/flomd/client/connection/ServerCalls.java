@@ -8,6 +8,7 @@ import io.flomd.client.FlomException;
 import io.flomd.client.failover.Call;
 import io.flomd.client.failover.Failover;
 import io.flomd.client.failover.Failover.Round;
+import io.flomd.client.failover.Home;
 import io.flomd.client.failover.OutageLimit;
 import io.flomd.client.failover.Patience;
 import io.flomd.client.failover.Refusals;
@@ -34,6 +35,11 @@ public final class ServerCalls {
     interface Exchange<T> {
         /** Returns an open connection to try before a new one, or null. */
         default @Nullable Connection reuse() {
+            return null;
+        }
+
+        /** Returns the only lock table to which a new connection may lead, or null for any that the settings allow. */
+        default @Nullable Home home() {
             return null;
         }
 
@@ -85,7 +91,7 @@ public final class ServerCalls {
         Attempts attempts = new Attempts(call, patience);
         while (true) {
             Connection connection = exchange.reuse();
-            connection = connection == null ? attempts.connect() : connection;
+            connection = connection == null ? attempts.connect(exchange.home()) : connection;
             T result = connection == null ? null : exchange.attempt(connection, attempts);
             if (result != null) {
                 return result;
@@ -226,10 +232,11 @@ public final class ServerCalls {
             pauseAfter(search.repeat(why));
         }
 
-        private @Nullable Connection connect() throws InterruptedException {
+        private @Nullable Connection connect(@Nullable Home home) throws InterruptedException {
             long now = System.nanoTime();
             long remaining = Math.max(patience.endNanos() - now, Failover.MIN_ATTEMPT_NANOS);
-            ConnectAttempt attempt = begin(search.nextAttempt(remaining, patience.searches()));
+            ConnectAttempt attempt =
+                    begin(search.nextAttempt(remaining, patience.searches()).returningTo(home));
             FlomException failure;
             try {
                 attempt.start(connector);

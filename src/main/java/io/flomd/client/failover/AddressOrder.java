@@ -1,6 +1,5 @@
 package io.flomd.client.failover;
 
-import io.flomd.client.Discovery;
 import io.flomd.client.ServerAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class AddressOrder {
     private volatile ServerAddress.@Nullable Tcp lastNode;
     private volatile String lastAddress = "";
-    private volatile Discovery.@Nullable Found discovered;
+    private volatile @Nullable Home discovered;
 
     /** Returns the nodes of a cluster in their configured order, beginning with the one that was reached last. */
     @SuppressWarnings("ReferenceEquality") // the nodes always come from the same settings
@@ -46,12 +45,12 @@ public final class AddressOrder {
     }
 
     /** Returns the server to try before a new discovery, or null. */
-    public Discovery.@Nullable Found discovered() {
+    public @Nullable Home discovered() {
         return discovered;
     }
 
     /** Records the discovered server that was reached, or null if that server is gone. */
-    public void onDiscovered(Discovery.@Nullable Found place) {
-        discovered = place;
+    public void onDiscovered(@Nullable Home server) {
+        discovered = server;
     }
 }

@@ -84,9 +84,20 @@ public final class Failover {
      * @param skipped the servers that must not be used
      * @param lastResort the servers that are tried only if no other one is reachable
      * @param isRepeatable whether another attempt follows a failure
+     * @param home the only lock table that discovery may find, or null if the connection is not for an existing session
      */
-    public record Attempt(Set<String> skipped, Set<String> lastResort, long remainingNanos, boolean isRepeatable) {
-        public static final Attempt ANY = new Attempt(Set.of(), Set.of(), Times.MAX_NANOS, false);
+    public record Attempt(
+            Set<String> skipped,
+            Set<String> lastResort,
+            long remainingNanos,
+            boolean isRepeatable,
+            @Nullable Home home) {
+        public static final Attempt ANY = new Attempt(Set.of(), Set.of(), Times.MAX_NANOS, false, null);
+
+        /** Returns the same instructions for a session with this home. */
+        public Attempt returningTo(@Nullable Home sessionHome) {
+            return new Attempt(skipped, lastResort, remainingNanos, isRepeatable, sessionHome);
+        }
 
         /** Returns the connect timeout for one address, if this many addresses are left, including that one. */
         public long connectNanos(ClientSettings settings, int addressesLeft) {
@@ -217,7 +228,7 @@ public final class Failover {
 
         public Attempt nextAttempt(long remainingNanos, boolean isRepeatable) {
             beforeAttempt = availability;
-            return new Attempt(Set.copyOf(skipped), silentServers(), remainingNanos, isRepeatable);
+            return new Attempt(Set.copyOf(skipped), silentServers(), remainingNanos, isRepeatable, null);
         }
 
         /**

@@ -69,7 +69,10 @@ final class LeaseConnection extends LeaseLink {
         }
         connection = open;
         open.onLeaseAnswer(answer -> driver.run(now -> driver.session.onAnswer(this, answer, now)));
-        driver.run(now -> driver.session.onConnected(this, open.server(), open.addressCount(), now));
+        driver.run(now -> {
+            home = open.home();
+            driver.session.onConnected(this, open.server(), open.addressCount(), now);
+        });
         open.onEnd(end -> fail(end.asFailure(driver.settings, open, end.detail())));
         while (!isClosed) {
             flush();

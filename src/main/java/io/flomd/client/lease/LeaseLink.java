@@ -2,6 +2,7 @@ package io.flomd.client.lease;
 
 import io.flomd.client.ClientSettings;
 import io.flomd.client.connection.LeaseRpc;
+import io.flomd.client.failover.Home;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseRequestAttributes;
 import io.flomd.wire.PromiseAttributes;
@@ -54,6 +55,9 @@ abstract class LeaseLink {
     final Queue<Message> unanswered = new ArrayDeque<>(2);
 
     String server = "";
+    /** The lock table to which discovery has led the connection, or null. */
+    @Nullable
+    Home home;
     /** The number of addresses that were known when the connection was made, or 0 until then. */
     int addressCount;
     /** When the connection was made, or when the server last sent something. */

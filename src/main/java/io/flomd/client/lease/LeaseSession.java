@@ -6,6 +6,7 @@ import io.flomd.client.Internals;
 import io.flomd.client.LockLoss;
 import io.flomd.client.failover.Failover;
 import io.flomd.client.failover.Failover.Round;
+import io.flomd.client.failover.Home;
 import io.flomd.client.failover.Patience;
 import io.flomd.client.failover.Refusals;
 import io.flomd.client.failover.ReleaseWait;
@@ -93,6 +94,9 @@ public final class LeaseSession implements LeaseLinks.Owner {
     private State state = State.IDLE;
     private String secret = "";
     private String server = "";
+    /** The lock table that has confirmed the lease, if discovery has found it; otherwise null. */
+    private @Nullable Home home;
+
     private LeaseValidity validity = new LeaseValidity();
     /** Whether the lease was opened by a server that {@code flom} has started. */
     private boolean isOnTemporaryServer;
@@ -117,9 +121,13 @@ public final class LeaseSession implements LeaseLinks.Owner {
     LeaseSession(ClientSettings settings, Failover failover, Environment environment) {
         this.environment = environment;
         this.ttlMillis = Times.millis(Objects.requireNonNull(settings.lease()));
-        this.links = new LeaseLinks(settings, failover, failover::searchForLease, environment::connect, this);
+        this.links = new LeaseLinks(settings, failover, failover::searchForLease, this::connect, this);
         this.abandoned = new AbandonedLeases(settings, failover, environment::connect);
         this.releaseWait = failover.releaseWait;
+    }
+
+    private LeaseLink connect(Failover.Attempt attempt) {
+        return environment.connect(attempt.returningTo(home));
     }
 
     /** Whether nothing can happen until the application calls again. */
@@ -373,6 +381,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         long sinceNanos = asked.sentNanos();
         validity.onRenewed(sinceNanos, reply.leftMillis());
         isOnTemporaryServer = reply.isTemporary();
+        home = link.home;
         double jitter = 1 + JITTER * secret.hashCode() / Integer.MAX_VALUE;
         renewalNanos = sinceNanos + (long) (SessionTimeout.ofMillis(ttlMillis).heartbeatNanos() * jitter);
         isConfirmed |= asked.coversLocks() && sinceNanos - wakeNanos >= 0;
@@ -489,6 +498,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         validity = new LeaseValidity();
         closeByNanos = Times.NEVER;
         attached = null;
+        home = null;
         links.closeAll(finished);
         requests.forgetLink();
     }

@@ -88,7 +88,9 @@ public final class FlomProperties {
      *
      * @param enabled Whether the server replies to discovery queries.
      * @param serviceName Name of this lock service, the same on all nodes of a cluster. Clients that are given the name
-     *     ignore all other servers.
+     *     ignore all other servers, and clients without a name refuse this one.
+     * @param welcomeUnnamedClients Whether clients without a service name may use this server although it has one. Set
+     *     it while you give the name to the clients of a live service.
      * @param advertisedAddress Host name or address that the server announces to clients. By default, the server
      *     announces the address that it listens on.
      * @param maxDatagramsPerSecond Maximum number of datagrams read per second. The kernel buffers or drops the rest.
@@ -102,6 +104,8 @@ public final class FlomProperties {
             @DefaultValue("") @AllowedText(TextRule.SERVICE_NAME)
             String serviceName,
 
+            @DefaultValue("false") boolean welcomeUnnamedClients,
+
             @DefaultValue("") @AllowedText(TextRule.HOST_OR_EMPTY)
             String advertisedAddress,
 
@@ -112,7 +116,19 @@ public final class FlomProperties {
             int maxRepliesPerSecond,
 
             @DefaultValue("100") @Range(min = 1, max = 1_000_000)
-            int maxRepliesPerSourcePerSecond) {}
+            int maxRepliesPerSourcePerSecond) {
+        /**
+         * Checks the settings that depend on each other.
+         *
+         * @throws StartException if they do not fit together
+         */
+        public void check() {
+            if (welcomeUnnamedClients && serviceName.isEmpty()) {
+                throw new StartException(
+                        "flom.discovery.welcome-unnamed-clients = true has no effect without a service name; set flom.discovery.service-name, or remove it");
+            }
+        }
+    }
 
     /**
      * Rules that allow or deny the requests of clients.
@@ -145,8 +161,8 @@ public final class FlomProperties {
     /**
      * Limits of the HTTP server.
      *
-     * @param allowedHosts Names accepted in the Host header, in addition to IP addresses, localhost and this host's
-     *     name.
+     * @param allowedHosts Names accepted in the Host header, in addition to IP addresses, localhost, this host's name
+     *     and the service name.
      * @param maxListings Maximum number of lock listings served concurrently. Further requests get status 503.
      * @param maxHttpConnections Maximum number of HTTP connections, excluding long polls and streams. At this limit,
      *     each new connection evicts the one that has been idle longest.

@@ -209,13 +209,13 @@ class ClientTlsTest {
             Connector connector = new Connector(
                     settings(server.address().getPort()).tls(ClientTls.of(good)).build(), ClientObserver.NONE);
             List<InetSocketAddress> addresses = List.of(plain.address(), server.address());
-            Connector.Reached reached = connector.openFirst("127.0.0.1", 1, addresses, new ConnectAttempt(), 0);
+            Connector.Reached reached = connector.openFirst("127.0.0.1", 1, addresses, new ConnectAttempt(), 0, 0);
             assertThat(reached.transport().server())
                     .endsWith(":" + server.address().getPort());
             assertThat(reached.addressCount()).isEqualTo(2);
             reached.transport().close();
             List<InetSocketAddress> none = List.of(plain.address(), plain.address());
-            assertThatThrownBy(() -> connector.openFirst("127.0.0.1", 1, none, new ConnectAttempt(), 0))
+            assertThatThrownBy(() -> connector.openFirst("127.0.0.1", 1, none, new ConnectAttempt(), 0, 0))
                     .isInstanceOfSatisfying(
                             FlomException.class, e -> assertThat(e.code()).isEqualTo(ReturnCode.SSL_CONNECT_ERROR));
         }

@@ -16,6 +16,7 @@ import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
+import io.flomd.client.failover.Home;
 import io.flomd.server.TestServer;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.ScriptedResponder;
@@ -151,7 +152,7 @@ class DiscoveryTest {
                         List.of(List.of(answer("127.0.0.1", server.address().getPort()))))) {
             Connector connector = new Connector(
                     ClientSettings.of(new ServerAddress.Multicast("127.0.0.1", responder.port())), ClientObserver.NONE);
-            connector.remember(new Found("no-such-host.invalid", 31061, null));
+            connector.remember(new Home(new Found("no-such-host.invalid", 31061, null), null), System.nanoTime());
             Connection connection = connector.connect(new ConnectAttempt());
             assertThat(connection.server())
                     .isEqualTo("127.0.0.1:" + server.address().getPort());
