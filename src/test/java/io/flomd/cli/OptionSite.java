@@ -114,7 +114,8 @@ final class OptionSite implements AutoCloseable {
         byte[] answer = MessageWriter.encode(new FlomMessage.DiscoverAnswer(
                 "127.0.0.1",
                 server.address().getPort(),
-                new TableIdentity("table", TableIdentity.Kind.SINGLE, "production")));
+                new TableIdentity("table", TableIdentity.Kind.SINGLE, "production", true),
+                false));
         DatagramPacket query = new DatagramPacket(new byte[1024], 1024);
         try {
             while (true) {
