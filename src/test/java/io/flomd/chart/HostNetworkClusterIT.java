@@ -82,10 +82,10 @@ class HostNetworkClusterIT {
             String table = find(probe.text(), "table=\"([^\"]+)\"");
             List<String> expected = new ArrayList<>();
             for (String address : List.of("10.77.0.1", "10.77.0.2", "10.77.0.3")) {
-                expected.add(
-                        address + " <?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\""
-                                + " table=\"" + table + "\" kind=\"cluster\" service=\"locks.example.com\">"
-                                + "<network address=\"" + address + "\" port=\"" + PORT + "\"/></msg>");
+                expected.add(address
+                        + " <?xml version=\"1.0\" encoding=\"UTF-8\" ?><msg level=\"3\" verb=\"4\" step=\"16\""
+                        + " table=\"" + table + "\" kind=\"cluster\" service=\"locks.example.com\" wildcard=\"1\">"
+                        + "<network address=\"" + address + "\" port=\"" + PORT + "\"/></msg>");
             }
             assertThat(probe.text().lines()).containsExactlyInAnyOrderElementsOf(expected);
         }
@@ -168,6 +168,7 @@ class HostNetworkClusterIT {
                 Path.of("src", "main", "scripts", "flom").toString(),
                 "-A",
                 GROUP,
+                "--service-name=locks.example.com",
                 "-P",
                 PORT,
                 "-d",

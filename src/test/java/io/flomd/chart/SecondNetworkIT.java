@@ -55,6 +55,13 @@ class SecondNetworkIT {
         }
     }
 
+    @Test
+    void clientWithoutRouteToHostIpConnectsToSourceOfReply() throws IOException {
+        try (PodsOnHosts pods = start("host-network")) {
+            assertThat(connectionsOfJob()).contains("10.80.0.1").doesNotContain(pods.addresses());
+        }
+    }
+
     private PodsOnHosts start(String example) throws IOException {
         RenderedChart chart = Chart.renderValues(Chart.values(example).replace("eth0", "eth1"));
         return new PodsOnHosts(
