@@ -6,11 +6,17 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import org.springframework.beans.factory.config.YamlPropertiesFactoryBean;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.io.ByteArrayResource;
 
 /**
  * What Kubernetes gives the server's container when the chart is installed without values.
@@ -19,6 +25,18 @@ import java.util.Map;
  * @param mounts the directories of the volumes that outlive the pod, by their paths in the container
  */
 public record DefaultPod(Map<String, String> variables, Map<String, Path> mounts) {
+
+    /** Returns how long the server lets running jobs finish after SIGTERM, before it begins to exit. */
+    public static Duration drainTimeout() {
+        String text = Chart.render(Chart.DEFAULT)
+                .named(ConfigMap.class, Chart.RELEASE)
+                .getData()
+                .get("application.yml");
+        YamlPropertiesFactoryBean settings = new YamlPropertiesFactoryBean();
+        settings.setResources(new ByteArrayResource(Objects.requireNonNull(text).getBytes(StandardCharsets.UTF_8)));
+        return DurationStyle.detectAndParse(
+                Objects.requireNonNull(settings.getObject()).getProperty("flom.server.drain-timeout"));
+    }
 
     /** Renders the chart, and creates the pod's volumes in this folder. */
     public static DefaultPod create(Path folder) throws IOException {

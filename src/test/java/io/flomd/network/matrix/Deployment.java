@@ -3,6 +3,7 @@ package io.flomd.network.matrix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.chart.DefaultPod;
 import io.flomd.client.Haproxy;
 import io.flomd.network.ClusterNodes;
 import io.flomd.network.ClusterNodes.Layout;
@@ -126,6 +127,13 @@ final class Deployment implements AutoCloseable {
 
     private List<String> session() {
         return fault.restartsAtOnce() ? PREFERRED_SESSION : OWN_SESSION;
+    }
+
+    /** Returns the milliseconds for which a server that is stopped keeps serving its holders. Only the chart drains. */
+    long drainMillis() {
+        return launch == Launch.CHART && fault.isPlanned()
+                ? DefaultPod.drainTimeout().toMillis()
+                : 0;
     }
 
     /** Whether a client must run on the server's host. Other hosts need a token for HTTP, which is a setting. */

@@ -235,8 +235,8 @@ final class Trial {
     }
 
     private Verdict judge(Lineup lineup, Map<Contest, Timeline> timelines) {
-        Set<Violation> ofServer =
-                Judge.outage(fault, isServing ? OptionalLong.of(nextFrom - struck) : OptionalLong.empty());
+        Set<Violation> ofServer = Judge.outage(
+                fault, isServing ? OptionalLong.of(nextFrom - struck - site.drainMillis()) : OptionalLong.empty());
         List<String> lines = new ArrayList<>(List.of(options));
         lines.add("  outage: %d ms; extra elections: %d %s"
                 .formatted(nextFrom - struck, timelines.get(contests.get(0)).extraElections(), ofServer));
