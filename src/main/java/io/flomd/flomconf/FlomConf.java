@@ -1,6 +1,7 @@
 package io.flomd.flomconf;
 
 import io.flomd.flomconf.FlomConfException.Kind;
+import io.flomd.text.EscapedText;
 import io.flomd.text.TextFileDecoder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,7 +87,8 @@ public final class FlomConf {
      * Parses the text of a file.
      *
      * @param source name of the file, for messages
-     * @throws FlomConfException if the text is malformed, or a value of FLoM's keys has an invalid escape
+     * @throws FlomConfException if the text is malformed, a value of FLoM's keys has an invalid escape, or
+     *     {@code [Daemon]} has an unknown key
      */
     public static FlomConf parse(String text, String source) throws FlomConfException {
         FlomConf conf = new FlomConf(source);
@@ -96,7 +98,21 @@ public final class FlomConf {
             section = conf.parseLine(written, ++line, section);
         }
         conf.checkEscapes();
+        conf.checkDaemonKeys();
         return conf;
+    }
+
+    /** These keys select the server, so ignoring a misspelled one could lead to another lock table. */
+    private void checkDaemonKeys() throws FlomConfException {
+        for (Entry entry : unknownEntries()) {
+            if (FlomConfKey.resemblesDaemonSection(entry.section())) {
+                String written = EscapedText.of(withoutPasswords("[" + entry.section() + "]/" + entry.key()));
+                throw new FlomConfException(
+                        Kind.BAD_VALUE,
+                        source + " line " + entry.line() + ": " + written + " is not a known key; the nearest one is "
+                                + FlomConfKey.nearest(entry.key()).label());
+            }
+        }
     }
 
     private void checkEscapes() throws FlomConfException {

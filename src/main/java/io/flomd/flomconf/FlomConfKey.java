@@ -1,6 +1,9 @@
 package io.flomd.flomconf;
 
+import io.flomd.text.EditDistance;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Keys of a flom.conf file, in the order in which FLoM prints them. */
@@ -60,6 +63,8 @@ public enum FlomConfKey {
     SERVICE_NAME("Daemon", "ServiceName", Kind.TEXT);
 
     private static final FlomConfKey[] ALL = values();
+    /** How much of a name is compared with the known ones, all of which are shorter. */
+    private static final int MAX_COMPARED_CHARS = 40;
 
     public enum Kind {
         TEXT,
@@ -118,6 +123,24 @@ public enum FlomConfKey {
      */
     public static boolean isSection(String section) {
         return Arrays.stream(ALL).anyMatch(key -> key.section.equalsIgnoreCase(section.strip()));
+    }
+
+    /** Whether the section is {@code [Daemon]}, apart from case, surrounding spaces and one typo. */
+    static boolean resemblesDaemonSection(String section) {
+        return typos(section, SOCKET_NAME.section) <= 1;
+    }
+
+    /** Returns the key of any section whose name is most similar to this one. */
+    static FlomConfKey nearest(String name) {
+        return Arrays.stream(ALL)
+                .min(Comparator.comparingInt(known -> typos(name, known.key)))
+                .orElseThrow();
+    }
+
+    private static int typos(String written, String known) {
+        String name = written.strip().toLowerCase(Locale.ROOT);
+        return EditDistance.of(
+                name.substring(0, Math.min(name.length(), MAX_COMPARED_CHARS)), known.toLowerCase(Locale.ROOT));
     }
 
     /**

@@ -172,6 +172,26 @@ class FlomConfTest {
                 .containsExactly("SIGTERM", "2", "SIGHUP");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Daemon, UnicastAdress, [Daemon]/UnicastAddress",
+        "Daemon, lifespan, [Daemon]/Lifespan",
+        "Daemon, Socket, [Daemon]/SocketName",
+        "Daemon, ReconnectTimeout, [Network]/ReconnectTimeout",
+        "DAEMON, UnicastPort, [Daemon]/UnicastPort",
+        "Deamon, ServiceName, [Daemon]/ServiceName"
+    })
+    void refusesUnknownKeyOfDaemonSectionAndNamesTheNearest(String section, String key, String nearest) {
+        assertThatThrownBy(() -> parse("[" + section + "]\n" + key + "=1"))
+                .hasMessage(
+                        "flom.conf line 2: [%s]/%s is not a known key; the nearest one is %s", section, key, nearest);
+    }
+
+    @Test
+    void escapesUnknownKeyInItsError() {
+        assertThatThrownBy(() -> parse("[Daemon]\na\u001bb=1")).hasMessageContaining("[Daemon]/a\\u001bb is");
+    }
+
     @Test
     void listsUnknownKeys() throws FlomConfException {
         assertThat(parse("[Network]\nDiscoveryTtl=1\nDiscoveryTTL=1\n[Other]\nx=y\n")

@@ -1,6 +1,7 @@
 package io.flomd.cli.options;
 
 import io.flomd.cli.options.Option.Argument;
+import io.flomd.text.EditDistance;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ final class OptionHints {
         List<String> containing = new ArrayList<>();
         int fewest = Math.min(MAX_TYPOS, name.length() / 3);
         for (Option option : Options.ALL) {
-            int typos = distance(name, option.name);
+            int typos = EditDistance.of(name, option.name);
             if (typos < fewest) {
                 fewest = typos;
                 closest.clear();
@@ -82,31 +83,6 @@ final class OptionHints {
             }
         }
         return closest.isEmpty() ? containing : closest;
-    }
-
-    /**
-     * Returns the edit distance between two words: the number of insertions, deletions, substitutions and swaps of
-     * adjacent letters that turn one into the other.
-     */
-    private static int distance(String from, String to) {
-        int[][] steps = new int[from.length() + 1][to.length() + 1];
-        for (int i = 0; i <= from.length(); i++) {
-            for (int j = 0; j <= to.length(); j++) {
-                if (i == 0 || j == 0) {
-                    steps[i][j] = i + j;
-                    continue;
-                }
-                int substitution = steps[i - 1][j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                steps[i][j] = Math.min(substitution, Math.min(steps[i - 1][j], steps[i][j - 1]) + 1);
-                if (i > 1
-                        && j > 1
-                        && from.charAt(i - 1) == to.charAt(j - 2)
-                        && from.charAt(i - 2) == to.charAt(j - 1)) {
-                    steps[i][j] = Math.min(steps[i][j], steps[i - 2][j - 2] + 1);
-                }
-            }
-        }
-        return steps[from.length()][to.length()];
     }
 
     static String forSingleDash(String word) {

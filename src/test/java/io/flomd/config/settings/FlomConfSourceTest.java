@@ -257,6 +257,7 @@ class FlomConfSourceTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+                    [Daemon]:UnicastProt=1          | line 2: [Daemon]/UnicastProt is not a known key; the nearest one is [Daemon]/UnicastPort
                     [Daemon]:UnicastPort=abc        | line 2: [Daemon]/UnicastPort is 'abc', but must be
                     [Daemon]:UnicastPort=70000      | flom.daemon.unicast-port = 70000: invalid value ([Daemon]/UnicastPort on line 2 of
                     [Network]:TcpKeepaliveTime=0    | flom.network.tcp-keepalive-time = 0: invalid value ([Network]/TcpKeepaliveTime on line 2
