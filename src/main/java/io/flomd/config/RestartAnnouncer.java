@@ -1,59 +1,90 @@
 package io.flomd.config;
 
 import io.flomd.config.settings.FlomProperties;
+import io.flomd.engine.LockEngine;
+import io.flomd.observability.LockServiceHealth;
+import io.flomd.restart.NoteKeeper;
 import io.flomd.restart.Place;
 import io.flomd.restart.RestartNotes;
+import io.flomd.table.LockTable;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
-/** Leaves this server's {@link RestartNotes} when it stops, and removes them when it is back. Thread-safe. */
-final class RestartAnnouncer implements ApplicationListener<ApplicationReadyEvent> {
+/** Tells this server's {@link NoteKeeper} when it stops, and which promises it has after its start. Thread-safe. */
+final class RestartAnnouncer implements ApplicationListener<ApplicationReadyEvent>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestartAnnouncer.class);
+    private static final long CHECK_MILLIS = 250;
 
-    private final RestartNotes notes = RestartNotes.ofHost(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
-    private final FlomProperties.Daemon daemon;
-    private final boolean isDiscoverable;
-    private final Duration grace;
-    private boolean isStopping;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-restart-note", true));
+    private final NoteKeeper keeper;
 
     /** @param grace zero if the server promises nothing */
     RestartAnnouncer(FlomProperties.Daemon daemon, boolean isDiscoverable, Duration grace) {
-        this.daemon = daemon;
-        this.isDiscoverable = isDiscoverable;
-        this.grace = grace;
+        RestartNotes notes = RestartNotes.ofHost(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
+        this.keeper = new NoteKeeper(notes, places(daemon, isDiscoverable), grace);
     }
 
     @Override
-    public synchronized void onApplicationEvent(ApplicationReadyEvent ready) {
-        if (!isStopping && !ProcessSettings.isStartedByFlom()) {
-            notes.remove(places());
+    @SuppressWarnings("FutureReturnValueIgnored") // if a check fails, the notes stay until they expire
+    public void onApplicationEvent(ApplicationReadyEvent ready) {
+        if (ProcessSettings.isStartedByFlom() || timer.isShutdown()) {
+            return;
+        }
+        // The health is looked up only now, because it depends on the drain, which depends on this object.
+        LockServiceHealth health = ready.getApplicationContext().getBean(LockServiceHealth.class);
+        LockEngine engine = ready.getApplicationContext().getBean(LockEngine.class);
+        timer.scheduleWithFixedDelay(() -> check(health, engine), 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void check(LockServiceHealth health, LockEngine engine) {
+        if (keeper.isDone()) {
+            timer.shutdown();
+        } else if (health.status().isReady()) {
+            // Until the server is ready, its table may lack the stored promises.
+            long micros = engine.query(LockTable::absence).longestMicros();
+            try {
+                keeper.onPromises(Duration.of(micros, ChronoUnit.MICROS), System.nanoTime());
+            } catch (IOException e) {
+                warn(e);
+            }
         }
     }
 
     /** Claims the server's places for the grace time, counted from now. */
-    synchronized void announce() {
-        isStopping = true;
-        if (grace.isZero()) {
-            return;
-        }
+    void announce() {
         try {
-            notes.leave(places(), grace);
+            keeper.onRestart();
         } catch (IOException e) {
-            LOG.warn(
-                    "cannot leave a restart note, so flom may start a temporary server in this one's place unless"
-                            + " flom.conf has Lifespan=0: {}",
-                    e.toString());
+            warn(e);
         }
     }
 
-    private List<Place> places() {
+    private static void warn(IOException failure) {
+        LOG.warn(
+                "cannot leave a restart note, so flom -d may start a temporary server in this one's place: {}",
+                failure.toString());
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+        keeper.onExit();
+    }
+
+    private static List<Place> places(FlomProperties.Daemon daemon, boolean isDiscoverable) {
         List<Place> places = new ArrayList<>();
         if (daemon.unicastPort() != 0) {
             places.add(Place.ofPort(daemon.unicastPort()));

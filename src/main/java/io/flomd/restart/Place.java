@@ -17,9 +17,11 @@ public record Place(String name) {
     /** As many symbolic links as Linux follows in one path. */
     private static final int MAX_LINKS = 40;
 
-    /** Returns a TCP port on any address of this network namespace. */
+    private static final String SOCKET = "socket-";
+
+    /** Returns a TCP port on any address. */
     public static Place ofPort(int port) {
-        return new Place(network() + "-tcp-" + port);
+        return new Place("tcp-" + port);
     }
 
     public static Place ofGroup(String group, int port) {
@@ -29,13 +31,13 @@ public record Place(String name) {
         } catch (UnknownHostException e) {
             address = group.getBytes(StandardCharsets.UTF_8);
         }
-        return new Place(network() + "-udp-" + port + "-" + UUID.nameUUIDFromBytes(address));
+        return new Place("udp-" + port + "-" + UUID.nameUUIDFromBytes(address));
     }
 
     /** Returns a Unix domain socket. Neither it nor its directory has to exist. */
     public static Place ofSocket(Path socket) {
         String path = resolved(socket.toAbsolutePath()).toString();
-        return new Place("socket-" + UUID.nameUUIDFromBytes(path.getBytes(StandardCharsets.UTF_8)));
+        return new Place(SOCKET + UUID.nameUUIDFromBytes(path.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Unlike {@link Path#toRealPath}, this also follows links whose targets have gone with the server. */
@@ -59,13 +61,8 @@ public record Place(String name) {
         return path.normalize();
     }
 
-    private static String network() {
-        try {
-            return Files.readSymbolicLink(Path.of("/proc/self/ns/net"))
-                    .toString()
-                    .replaceAll("\\W", "");
-        } catch (IOException noNamespaces) {
-            return "net";
-        }
+    /** Whether servers in different network namespaces can occupy this place at the same time. */
+    boolean isPerNetwork() {
+        return !name.startsWith(SOCKET);
     }
 }

@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
  * in a shared directory can hinder a reader. Any local user can leave one, just as any can occupy the port. The times
  * are those of the wall clock, because a note may have to outlast a reboot.
  *
+ * <p>A note names the network namespace of its server, so that a server in another one does not remove it. It applies
+ * in all namespaces, because a reboot can change their numbers.
+ *
  * @param directories where notes are looked for. They are written to the first one that is writable
  * @param wallMillis gives the milliseconds since the epoch
  */
@@ -31,14 +34,15 @@ public record RestartNotes(List<Path> directories, LongSupplier wallMillis) {
 
     private static final String PREFIX = "flomd-restart.";
     private static final Pattern NAME =
-            Pattern.compile(Pattern.quote(PREFIX) + "([a-z0-9-]+)\\.([0-9]{1,15})\\.([0-9]{1,15})");
+            Pattern.compile(Pattern.quote(PREFIX) + "(net[0-9]*-)?([a-z0-9-]+)\\.([0-9]{1,15})\\.([0-9]{1,15})");
 
     /**
      * The note for one place.
      *
+     * @param network the prefix that names the server's network namespace; empty for a socket
      * @param leftMillis how much longer the note applies, which is at most its grace time; 0 if it does not
      */
-    public record Note(Path file, Place place, long leftMillis) {}
+    public record Note(Path file, String network, Place place, long leftMillis) {}
 
     public static RestartNotes ofHost(Path tempDirectory) {
         return new RestartNotes(List.of(SERVICE_DIRECTORY, tempDirectory), System::currentTimeMillis);
@@ -59,8 +63,8 @@ public record RestartNotes(List<Path> directories, LongSupplier wallMillis) {
                 .orElseThrow(() -> new IOException("none of " + directories + " is writable"));
         List<Path> earlier = new ArrayList<>(removable(places));
         for (Place place : places) {
-            Path file =
-                    directory.resolve(PREFIX + place.name() + "." + wallMillis.getAsLong() + "." + grace.toMillis());
+            Path file = directory.resolve(
+                    PREFIX + network(place) + place.name() + "." + wallMillis.getAsLong() + "." + grace.toMillis());
             if (!earlier.remove(file)) {
                 Files.createFile(file);
             }
@@ -68,16 +72,30 @@ public record RestartNotes(List<Path> directories, LongSupplier wallMillis) {
         earlier.forEach(RestartNotes::delete);
     }
 
-    /** Removes the notes for these places, and all that no longer apply. */
+    /** Removes the notes of this network namespace for these places, and all that no longer apply. */
     public void remove(List<Place> places) {
         removable(places).forEach(RestartNotes::delete);
     }
 
     private List<Path> removable(List<Place> places) {
         return all().stream()
-                .filter(note -> note.leftMillis == 0 || places.contains(note.place))
+                .filter(note -> note.leftMillis == 0
+                        || (places.contains(note.place) && note.network.equals(network(note.place))))
                 .map(Note::file)
                 .toList();
+    }
+
+    private static String network(Place place) {
+        if (!place.isPerNetwork()) {
+            return "";
+        }
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/ns/net"))
+                            .toString()
+                            .replaceAll("\\W", "") + "-";
+        } catch (IOException noNamespaces) {
+            return "net-";
+        }
     }
 
     private static void delete(Path file) {
@@ -94,8 +112,9 @@ public record RestartNotes(List<Path> directories, LongSupplier wallMillis) {
             for (String name : Objects.requireNonNullElse(directory.toFile().list(), new String[0])) {
                 Matcher parts = NAME.matcher(name);
                 if (parts.matches() && Files.isRegularFile(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
-                    long left = leftMillis(Long.parseLong(parts.group(2)), Long.parseLong(parts.group(3)));
-                    notes.add(new Note(directory.resolve(name), new Place(parts.group(1)), left));
+                    long left = leftMillis(Long.parseLong(parts.group(3)), Long.parseLong(parts.group(4)));
+                    String network = Objects.requireNonNullElse(parts.group(1), "");
+                    notes.add(new Note(directory.resolve(name), network, new Place(parts.group(2)), left));
                 }
             }
         }

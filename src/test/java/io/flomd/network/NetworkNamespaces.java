@@ -1,11 +1,6 @@
 package io.flomd.network;
 
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,21 +27,7 @@ public final class NetworkNamespaces implements AutoCloseable {
             hosts.add(host);
         }
         host.create();
-        removeRestartNotes(host);
         return host;
-    }
-
-    /** Linux reuses the numbers of namespaces, so a new host could inherit the notes of an earlier test's server. */
-    private static void removeRestartNotes(Host host) {
-        String name = host.run("readlink", "/proc/self/ns/net").replaceAll("\\W", "");
-        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        try (DirectoryStream<Path> notes = Files.newDirectoryStream(temporary, "flomd-restart." + name + "-*")) {
-            for (Path note : notes) {
-                Files.deleteIfExists(note);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Creates a switch to which hosts can be connected. */

@@ -70,6 +70,15 @@ class RestartNotesTest {
     }
 
     @Test
+    void noteOfAnotherNetworkNamespaceAppliesAndIsNotRemoved() throws IOException {
+        Path note = Files.createFile(dir.resolve("flomd-restart.net1-tcp-1.1000000.60000"));
+        notes().leave(OWN, GRACE);
+        notes().remove(OWN);
+        assertThat(notes().find(OWN)).extracting(RestartNotes.Note::file).containsExactly(note);
+        assertThat(notes().find(OTHER)).isEmpty();
+    }
+
+    @Test
     void writesToFirstWritableDirectory() throws IOException {
         Path service = dir.resolve("service");
         assertThatIOException().isThrownBy(() -> new RestartNotes(List.of(service), wallMillis::get).leave(OWN, GRACE));
