@@ -19,6 +19,7 @@ import io.flomd.cli.process.ExecFailure;
 import io.flomd.cli.process.Launcher;
 import io.flomd.cli.process.ProcessTree;
 import io.flomd.cli.service.ClientFactory;
+import io.flomd.cli.service.DefaultServer;
 import io.flomd.cli.service.ServiceHttp;
 import io.flomd.cli.terminal.CommandContext;
 import io.flomd.cli.terminal.CommandFailure;
@@ -141,6 +142,9 @@ public final class FlomCommand {
     private int runAction(CommandSettings settings, CommandTrace trace) throws CommandFailure, InterruptedException {
         CommandLine line = settings.line;
         ServiceHttp http = new ServiceHttp(settings, context);
+        if (settings.action != Action.DEBUG_FEATURE && !(settings.action.usesOnlyHttp() && http.hasNamedUrl())) {
+            new DefaultServer(settings, context).choose();
+        }
         return switch (settings.action) {
             case TAKE -> take(settings, trace);
             case EXTEND -> extend(settings, trace, String.valueOf(line.text(Options.EXTEND)));
@@ -267,6 +271,7 @@ public final class FlomCommand {
             // The current holder may yet install the program.
             settings.defersKeep = settings.keepIf == CommandSettings.KeepIf.ALWAYS;
         }
+        new DefaultServer(settings, context).choose();
         UnlockedFallback fallback =
                 settings.withoutServer == WithoutServer.RUN ? new UnlockedFallback(settings, output, trace) : null;
         try (CancelOnShutdown cancellation =

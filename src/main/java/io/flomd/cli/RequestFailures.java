@@ -2,6 +2,7 @@ package io.flomd.cli;
 
 import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.options.Options;
+import io.flomd.cli.service.MissingServerAdvice;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitCase;
 import io.flomd.cli.terminal.ExitStatus;
@@ -68,16 +69,20 @@ record RequestFailures(CommandSettings settings) {
     }
 
     CommandFailure notConnected(FlomException e) {
-        return noServer(e).because(EscapedText.of("resource '" + settings.resourceName() + "': " + e.getMessage()));
+        return noServer(e, "resource '" + settings.resourceName() + "': ");
     }
 
     CommandFailure noServer(FlomException e) {
+        return noServer(e, "");
+    }
+
+    private CommandFailure noServer(FlomException e, String subject) {
         CommandFailure failure = e.code() == ReturnCode.SSL_READ_ERROR
                 // The original FLoM command notices a TLS rejection only when it requests the lock, so it reports the
                 // rejection as a failure to lock. Do the same here.
                 ? lockFailure(e.code())
                 : CommandFailure.error("flom_client_connect: " + text(e.code()));
-        return withCase(failure.because(cause(e)), e);
+        return withCase(failure.because(EscapedText.of(subject) + cause(e) + MissingServerAdvice.of(settings, e)), e);
     }
 
     private CommandFailure withCase(CommandFailure failure, FlomException e) {

@@ -3,6 +3,7 @@ package io.flomd.cli;
 import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.options.Options;
 import io.flomd.cli.process.Interruption;
+import io.flomd.cli.service.MissingServerAdvice;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitCase;
 import io.flomd.cli.terminal.Output;
@@ -93,7 +94,8 @@ final class ScheduledRun {
                     : CommandFailure.withStatus(status, message);
         }
         return FailureKind.of(e).isOutage()
-                ? CommandFailure.withStatus(settings.status(ExitCase.NO_SERVER), message)
+                ? CommandFailure.withStatus(
+                                settings.status(ExitCase.NO_SERVER), message + MissingServerAdvice.of(settings, e))
                         .because("job '" + settings.resourceName()
                                 + "' did not run here, because it needs a running server"
                                 + (settings.daemonLifespanMillis == 0 ? "" : " and never starts a temporary one"))

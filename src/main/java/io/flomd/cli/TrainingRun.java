@@ -44,8 +44,7 @@ public final class TrainingRun {
             // server supports neither.
             Path conf = Files.createTempFile("flom", ".conf");
             Files.writeString(
-                    conf,
-                    "[Daemon]\nUnicastAddress=127.0.0.1\nUnicastPort=" + listener.getLocalPort() + "\nLifespan=0\n");
+                    conf, "[Daemon]\nUnicastAddress=127.0.0.1\nUnicastPort=" + listener.getLocalPort() + "\n");
             CommandContext context =
                     new CommandContext(Map.of(), conf, "training", conf, conf, List.of(conf), Output.ofProcess(), true);
             int status = new FlomCommand(context, Launcher.simulated(OutputStream.nullOutputStream()))

@@ -30,14 +30,15 @@ class CommandStartTest {
     void saysWhyNoServerCouldBeStarted() {
         Map<String, String> noJar = Map.of("FLOMD_JAR", dir.resolve("none.jar").toString());
         String socket = dir.resolve("none").resolve("socket").toString();
-        CommandRun noDirectory = CommandRun.in(dir, noJar, "-s", socket, "--", "true");
+        CommandRun noDirectory = CommandRun.in(dir, noJar, "-d", "5s", "-s", socket, "--", "true");
         assertThat(noDirectory.exitStatus()).isEqualTo(99);
         assertThat(noDirectory.err())
                 .isEqualTo("flom: resource '_RESOURCE': no server at socket " + socket
                         + ": No such file or directory; no server could be started: the directory of socket " + socket
                         + " does not exist\nflom_client_connect: ret_cod=-2 (ERROR: flom command was not able to"
                         + " start a new daemon and/or connect to it)\n");
-        CommandRun ended = CommandRun.in(dir, noJar, "-s", dir.resolve("s").toString(), "--", "true");
+        CommandRun ended =
+                CommandRun.in(dir, noJar, "-d", "5s", "-s", dir.resolve("s").toString(), "--", "true");
         assertThat(ended.exitStatus()).isEqualTo(99);
         assertThat(ended.err())
                 .startsWith("flom: no server responded, so one is being started on this host")
@@ -62,7 +63,7 @@ class CommandStartTest {
                         "flom_client_connect: ret_cod=-105 (ERROR: 'connect' function returned an error condition)\n");
         // If the port is invalid, flom must also not try to start a server on it.
         Map<String, String> noJar = Map.of("FLOMD_JAR", dir.resolve("none.jar").toString());
-        CommandRun start = CommandRun.in(dir, noJar, "-o", "0", address, host, port, number, "--", "true");
+        CommandRun start = CommandRun.in(dir, noJar, "-d", "5s", "-o", "0", address, host, port, number, "--", "true");
         assertThat(start.exitStatus()).isEqualTo(99);
         assertThat(start.err())
                 .contains("; no server could be started: port " + number + " is not between 1 and 65535\n");

@@ -320,7 +320,7 @@ class FlomCommandTest {
 
     @Test
     void doesNotAutoStartServerWhenSeveralServerAddressesAreGiven() {
-        CommandRun run = CommandRun.of("-a", "127.0.0.1:1,127.0.0.1:2", "-o", "0", "--", "true");
+        CommandRun run = CommandRun.of("-a", "127.0.0.1:1,127.0.0.1:2", "-d", "5s", "-o", "0", "--", "true");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("no server could be started: several servers are specified");
     }

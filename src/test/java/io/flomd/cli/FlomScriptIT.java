@@ -141,7 +141,7 @@ class FlomScriptIT extends FlomScriptFixture {
     void explainsMissingServerJar() throws Exception {
         CommandRun run = script.run(
                 "cp \"$FLOM_JAR\" lonely.jar; export FLOM_JAR=$PWD/lonely.jar; unset FLOMD_JAR",
-                "exec " + FlomScript.PATH + " -s none -r /backup -- echo ran");
+                "exec " + FlomScript.PATH + " -s none -d 5s -r /backup -- echo ran");
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.out()).isEmpty();
         assertThat(run.err())

@@ -166,8 +166,9 @@ class ScheduledRunTest {
     }
 
     @Test
-    void failsAtOnceIfNoServerIsConfigured() {
-        assertEnds(CommandRun.of("-r/a", "--once-per=day", "true"), 99, "never starts a temporary one");
+    void saysWhyItIgnoresLifespanOfConfigurationFile(@TempDir Path home) throws IOException {
+        Files.writeString(home.resolve(".flom"), "[Daemon]\nLifespan=5000\nUnicastPort=" + FreePorts.one());
+        assertEnds(CommandRun.in(home, Map.of(), "-r/a", "--once-per=day", "true"), 99, "never starts a temporary one");
     }
 
     @Test

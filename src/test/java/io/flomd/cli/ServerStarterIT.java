@@ -98,14 +98,15 @@ class ServerStarterIT {
         String socket = dir.resolve("flom-socket").toString();
         Path running = dir.resolve("running");
         String job = "touch " + running + "; while [ -e " + running + " ]; do sleep 0.1; done";
-        try (FlomProcess holder = FlomProcess.start(dir, variables, "-s", socket, "--", "sh", "-c", job)) {
+        try (FlomProcess holder = FlomProcess.start(dir, variables, "-d", "5s", "-s", socket, "--", "sh", "-c", job)) {
             await().atMost(LIMIT).until(() -> Files.exists(running));
             ProcessHandle server = servers().get(0);
             signal("STOP", server);
             for (Path file : temporaryFiles()) {
                 Files.delete(file);
             }
-            try (FlomProcess rival = FlomProcess.start(dir, variables, "-s", socket, "-o", "0", "--", "echo", "ran")) {
+            try (FlomProcess rival =
+                    FlomProcess.start(dir, variables, "-d", "5s", "-s", socket, "-o", "0", "--", "echo", "ran")) {
                 // The command creates a lock file before it decides whether to start a server.
                 await().atMost(LIMIT).until(() -> !temporaryFiles().isEmpty());
                 await().during(Duration.ofSeconds(2))
@@ -172,7 +173,7 @@ class ServerStarterIT {
     @Test
     @Tag("release")
     void runsCommandOnServerThatNeedsOverOneMinuteToStart() throws Exception {
-        try (FlomProcess flom = flom("--", "echo", "ran")) {
+        try (FlomProcess flom = flom("-d", "5s", "--", "echo", "ran")) {
             await().atMost(LIMIT).until(() -> !servers().isEmpty());
             ProcessHandle server = servers().get(0);
             signal("STOP", server);
@@ -222,6 +223,7 @@ class ServerStarterIT {
             assertThat(flom("--show").await())
                     .satisfies(run -> assertThat(run.out()).contains("/seen"))
                     .satisfies(run -> assertThat(run.exitStatus()).isZero());
+            assertThat(servers().get(0).info().arguments().orElseThrow()).contains("--flom.cluster.storage=memory");
             assertThat(flom("--console").await().out()).matches("http://127[.]0[.]0[.]1:\\d+/#token=\\S+\n");
             Files.createFile(go);
             assertThat(flom.await().exitStatus()).isZero();
@@ -234,7 +236,7 @@ class ServerStarterIT {
                 "flom_client_connect: ret_cod=-2 (ERROR: flom command was not able to start a new daemon and/or"
                         + " connect to it)\n";
         String socket = dir.resolve("none").resolve("socket").toString();
-        try (FlomProcess noDirectory = FlomProcess.start(dir, "-s", socket, "--", "true")) {
+        try (FlomProcess noDirectory = FlomProcess.start(dir, "-d", "5s", "-s", socket, "--", "true")) {
             assertThat(noDirectory.await())
                     .satisfies(run -> assertThat(run.asTheOriginal()).isEqualTo(new CommandRun(99, "", message)))
                     .satisfies(run -> assertThat(run.err())

@@ -83,7 +83,7 @@ class SecuredCommandTest {
     void ignoresOtherServiceAndStartsNoServer() {
         int port = server.context.getBean(DiscoveryResponder.class).status().port();
 
-        CommandRun run = flom(server, "", "-A127.0.0.1 -P" + port + " --service-name=staging -o0 -- true");
+        CommandRun run = flom(server, "", "-A127.0.0.1 -P" + port + " --service-name=staging -d5s -o0 -- true");
 
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err())

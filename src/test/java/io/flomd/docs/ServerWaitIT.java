@@ -76,7 +76,6 @@ class ServerWaitIT {
     @Test
     void everyClientWaitsAsLongAsTheManualSays() throws Exception {
         SystemRequirements.requirePrograms("python3", "node");
-        Files.writeString(dir.resolve(".flom"), "[Daemon]\nLifespan=0\n");
         String page = Files.readString(Path.of("src/docs/guarantees.md"));
         List<String> rows = page.substring(page.indexOf("| Call | Waits for a server |"))
                 .lines()

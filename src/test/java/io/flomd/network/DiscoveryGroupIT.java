@@ -131,7 +131,7 @@ class DiscoveryGroupIT {
         server.run(
                 "nft",
                 "add table ip f; add chain ip f in { type filter hook input priority 0; }; add rule ip f in tcp dport 28015 reject");
-        assertThat(end(flom(client, discover + " -r /job -o 0 --without-server=run", "true"), 99))
+        assertThat(end(flom(client, discover + " -d 5s -r /job -o 0 --without-server=run", "true"), 99))
                 .contains("a server has responded")
                 .doesNotContain("being started");
     }
@@ -157,7 +157,7 @@ class DiscoveryGroupIT {
     void tenHostsWithoutServerRunOneJobAtATime() throws IOException {
         List<RunningProcess> jobs = new ArrayList<>();
         for (Host host : IntStream.rangeClosed(1, 10).mapToObj(this::host).toList()) {
-            jobs.add(flom(host, "-A " + GROUP + " -r /job", "echo begin >>log; sleep 2; echo end >>log"));
+            jobs.add(flom(host, "-A " + GROUP + " -d 5s -r /job", "echo begin >>log; sleep 2; echo end >>log"));
         }
         jobs.forEach(job -> end(job, 0));
         assertThat(folder.resolve("log")).hasContent("begin\nend\n".repeat(10));
@@ -169,7 +169,7 @@ class DiscoveryGroupIT {
         Host client = networks.host("client");
         FlomdServer late = FlomdServer.start(server, 28_015, OPEN, "flom.network.network-interface=eth0");
         assertThat(get(server, late, "/actuator/health/readiness")).contains("not joined");
-        RunningProcess withoutRoute = flom(client, "-A " + GROUP + " -r /other", "true");
+        RunningProcess withoutRoute = flom(client, "-A " + GROUP + " -d 5s -r /other", "true");
         RunningProcess withoutName = holder(client, "-a locks.test --lease");
         awaitText(withoutRoute, "retrying");
         awaitText(withoutName, "retrying");

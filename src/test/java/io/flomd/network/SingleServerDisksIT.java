@@ -112,7 +112,9 @@ class SingleServerDisksIT {
 
     @Test
     void quickStartWorksWhenTemporaryDirectoryIsNoexec() {
-        assertThat(shell("TMPDIR=$PWD/disk FLOM_JAVA_OPTS=-Djava.io.tmpdir=$PWD/disk flom -r /backup -- echo got it"))
+        assertThat(
+                        shell(
+                                "TMPDIR=$PWD/disk FLOM_JAVA_OPTS=-Djava.io.tmpdir=$PWD/disk flom -d 5s -r /backup -- echo got it"))
                 .contains("one is being started")
                 .endsWith("got it");
     }

@@ -26,4 +26,9 @@ public enum Action {
     public boolean acquiresLock() {
         return this == RUN || this == TAKE;
     }
+
+    /** Whether the action needs the service's HTTP API, but not its lock port. */
+    public boolean usesOnlyHttp() {
+        return this == RELEASE || this == FORGET || this == SHOW || this == JOBS || this == CONSOLE;
+    }
 }

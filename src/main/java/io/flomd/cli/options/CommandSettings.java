@@ -88,7 +88,16 @@ public final class CommandSettings {
 
     public @Nullable String socketName;
 
-    public int daemonLifespanMillis = 5000;
+    /** Whether an option or a configuration file names a socket, a host or a group. Set by {@link #complete}. */
+    public boolean hasAddress;
+
+    /** Whether no address is set, no server has answered at the default ones, and none may be started. */
+    public boolean expectsNoServer;
+
+    /** The idle timeout of a temporary server. With 0, none is started. */
+    public int daemonLifespanMillis;
+    /** Whether an option or a configuration file has set the lifespan. */
+    public boolean hasDaemonLifespan;
 
     public @Nullable String unicastAddress;
 
@@ -178,6 +187,35 @@ public final class CommandSettings {
     public CommandSettings(CommandLine line, Action action) {
         this.line = line;
         this.action = action;
+    }
+
+    /** Whether a temporary server could serve this run. It knows no earlier lock or run, and has no name or tokens. */
+    public boolean canUseTemporaryServer() {
+        return action.acquiresLock()
+                && once == null
+                && clientToken() == null
+                && (serviceName == null || multicastAddress == null);
+    }
+
+    /** Whether the user wants a temporary server if no other answers, and one could serve this run. */
+    public boolean asksForServer() {
+        return daemonLifespanMillis != 0 && canUseTemporaryServer();
+    }
+
+    /** Replaces the default socket with a host. No temporary server takes the place of that host's server. */
+    public void usePermanentServer(String host) throws CommandFailure {
+        socketName = null;
+        unicastAddress = host;
+        daemonLifespanMillis = 0;
+        if (!action.usesOnlyHttp()) {
+            checkTls();
+        }
+    }
+
+    /** Makes the run fail after one attempt, because nothing says that a server will appear. */
+    public void expectNoServer() {
+        expectsNoServer = true;
+        reconnectTimeoutMillis = 0;
     }
 
     public boolean terminatesOnLoss() {
@@ -335,7 +373,8 @@ public final class CommandSettings {
     }
 
     private void resolveServer(String defaultSocket, Output output) throws CommandFailure {
-        if (socketName == null && unicastAddress == null && multicastAddress == null) {
+        hasAddress = socketName != null || unicastAddress != null || multicastAddress != null;
+        if (!hasAddress) {
             require(serviceName == null, "a service name needs a multicast group; specify -A or MulticastAddress");
             socketName = defaultSocket;
         }
@@ -344,9 +383,11 @@ public final class CommandSettings {
         }
         if (socketName == null) {
             checkTls();
-        } else if (line.has(Options.UNICAST_PORT) || line.has(Options.MULTICAST_PORT)) {
+        } else if (hasAddress && (line.has(Options.UNICAST_PORT) || line.has(Options.MULTICAST_PORT))) {
             output.err("flom: warning: a port has no effect without -a HOST or -A GROUP; using the socket "
                     + EscapedText.of(socketName));
+        } else if (line.has(Options.MULTICAST_PORT)) {
+            output.err("flom: warning: a multicast port has no effect without -A GROUP");
         }
         if (unicastAddress != null && unicastServer() instanceof ServerAddress.Tcp alone) {
             unicastAddress = alone.host();

@@ -41,13 +41,6 @@ record JobOptions(CommandSettings settings, CommandLine line) {
         settings.trustsExitStatus = line.has(Options.TRUST_EXIT_STATUS);
         // A shorter lease from a configuration file is meant for other commands. --lease=TIME is applied later.
         settings.leaseMillis = Math.max(settings.leaseMillis, DEFAULT_LEASE_MILLIS);
-        if (settings.socketName == null
-                && settings.unicastAddress == null
-                && settings.multicastAddress == null
-                && !settings.hasReconnectTimeout) {
-            // No server is configured, so none is about to return.
-            settings.reconnectTimeoutMillis = 0;
-        }
     }
 
     private OncePer read() {

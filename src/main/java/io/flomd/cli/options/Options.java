@@ -220,10 +220,9 @@ public final class Options {
             ofFlom(OptionGroup.SERVER, "daemon-lifespan")
                     .letter('d')
                     .key(FlomConfKey.DAEMON_LIFESPAN)
-                    .byDefault("5s")
                     .integer(
                             Argument.TIME,
-                            "The idle timeout of a temporary server. If set to 0, no server is started. A negative value disables the timeout."));
+                            "If no server answers, start a temporary one with this idle timeout. A negative value disables the timeout. With 0, start none and do not retry."));
     public static final Option.Int RECONNECT_TIMEOUT = add(own(OptionGroup.SERVER, "reconnect-timeout")
             .key(FlomConfKey.RECONNECT_TIMEOUT)
             .byDefault("6m")

@@ -103,6 +103,7 @@ abstract class SettingValues {
             settings.socketName = socket;
         }
         settings.daemonLifespanMillis = number(DAEMON_LIFESPAN, settings.daemonLifespanMillis);
+        settings.hasDaemonLifespan |= has(DAEMON_LIFESPAN);
         settings.unicastAddress = text(UNICAST_ADDRESS, settings.unicastAddress);
         for (String host :
                 Objects.requireNonNullElse(settings.unicastAddress, "-").split(",", -1)) {

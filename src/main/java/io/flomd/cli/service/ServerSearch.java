@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how long the command waits for a server, and reacts to an outage: it starts a local server, or tells the user.
- * The client library makes the attempts.
+ * Says how long the command waits for a server, and reacts to an outage: it starts a local server if the user has asked
+ * for one, or tells the user. The client library makes the attempts.
  */
 public final class ServerSearch {
     private final FlomClient client;
@@ -165,7 +165,7 @@ public final class ServerSearch {
 
     private void printSearch(FlomException why) {
         String resource = settings.action.acquiresLock() ? "resource '" + settings.resourceName() + "': " : "";
-        String message = EscapedText.of(String.valueOf(why.getMessage()));
+        String message = EscapedText.of(String.valueOf(why.getMessage())) + MissingServerAdvice.of(settings, why);
         long millis = remaining().searchMillis();
         context.output()
                 .err("flom: " + (message.startsWith(resource) ? "" : resource) + message + "; retrying for up to "
@@ -194,17 +194,14 @@ public final class ServerSearch {
     }
 
     /**
-     * Whether flom may start a server. Starting one is useless for {@code --extend} and {@code --release-key}, because
-     * a new server would not know the lock. It is unsafe if a server may exist: one has a service name, has answered or
-     * has been waited for, or the network could not be asked. A temporary server that has answered is no obstacle,
-     * because it may have exited since, and a new one first checks that it is alone.
+     * Whether flom may start a server. That is unsafe if a server may exist: one has answered or has been waited for,
+     * or the network could not be asked. A temporary server that has answered is no obstacle, because it may have
+     * exited since, and a new one first checks that it is alone.
      */
     private boolean mayStartServer(FlomException why) {
-        return settings.daemonLifespanMillis != 0
+        return settings.asksForServer()
                 && !hasStartFailed
                 && (!hasWaited || awaitsRestart)
-                && settings.clientToken() == null
-                && (settings.serviceName == null || settings.multicastAddress == null)
                 && contact != null
                 && !contact.hasDiscoveredPermanentServer()
                 && why instanceof ServerUnavailableException;

@@ -59,7 +59,7 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
     private static final Pattern FOREIGN_VARIABLES =
             Pattern.compile("(FLOM|SPRING|SERVER|MANAGEMENT|LOGGING)_|NOTIFY_SOCKET$");
 
-    private static final int MAX_PORT = 65_535;
+    static final int MAX_PORT = 65_535;
     private static final int START_LIMIT_SECONDS = 60;
     private static final int CONNECT_INTERVAL_MILLIS = 50;
 
@@ -283,6 +283,7 @@ public record ServerStarter(CommandSettings settings, CommandContext context) {
         arguments.add("--server.port=0");
         arguments.add("--spring.main.banner-mode=off");
         arguments.add("--spring.config.location=classpath:/application.yml");
+        arguments.add("--flom.cluster.storage=memory");
         arguments.add("--flom.daemon.lifespan=" + settings.daemonLifespanMillis);
         if (settings.socketName != null) {
             arguments.add(SocketOwner.argument(Path.of(settings.socketName)));

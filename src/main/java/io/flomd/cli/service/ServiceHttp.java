@@ -301,6 +301,11 @@ public record ServiceHttp(CommandSettings settings, CommandContext context) {
                 : HostTls.trusting(files, namedUrl() != null);
     }
 
+    /** Whether the user has given the address of the HTTP API, so that it does not depend on the lock server's. */
+    public boolean hasNamedUrl() {
+        return namedUrl() != null;
+    }
+
     private @Nullable String namedUrl() {
         return settings.showUrl == null ? context.environment().get(URL_VARIABLE) : settings.showUrl;
     }

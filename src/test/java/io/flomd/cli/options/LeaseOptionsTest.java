@@ -117,8 +117,8 @@ class LeaseOptionsTest {
                         + " or without a lease",
                 "--keep-if=success -- true | --keep-if has no effect without --keep=TIME",
                 "--take --lease=1m | --take=TIME sets how long the lock is held; omit the time from --lease",
-                "--release-key= | --release-key: '' is an invalid value; expected the key that --take printed",
-                "--release-key=key | --release-key: 'key' is an invalid value; expected the key that --take printed",
+                "-s /nonexistent --release-key= | --release-key: '' is an invalid value; expected the key that --take printed",
+                "-s /nonexistent --release-key=key | --release-key: 'key' is an invalid value; expected the key that --take printed",
             })
     void explainsInvalidLeaseOptions(String args, String message) {
         assertThat(CommandRun.of(args.split(" "))).isEqualTo(new CommandRun(99, "", "flom: " + message + "\n"));

@@ -33,7 +33,7 @@ class SettingsReaderTest {
             [Resource]/Create=1
             [Resource]/IdleLifespan=0
             [Daemon]/SocketName=''
-            [Daemon]/Lifespan=5000
+            [Daemon]/Lifespan=0
             [Daemon]/UnicastAddress=''
             [Daemon]/UnicastPort=28015
             [Daemon]/MulticastAddress=''
@@ -69,7 +69,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void printsSameDefaultSettingsAsOriginalFlom() {
+    void printsDefaultSettingsInFormatOfOriginalFlom() {
         CommandRun run = run();
         assertThat(run.out()).isEqualTo(DEFAULTS);
         assertThat(run.asTheOriginal().err()).isEqualTo("No command to execute!\n");
@@ -160,7 +160,7 @@ class SettingsReaderTest {
                 "-e yes | [Resource]/Create | no",
                 "-i 0 | [Resource]/IdleLifespan | 7",
                 "-l EX | [Resource]/LockMode | CR",
-                "-d 5000 | [Daemon]/Lifespan | 7",
+                "-d 0 | [Daemon]/Lifespan | 7",
                 "-p 28015 | [Daemon]/UnicastPort | 7",
                 "-P 28015 | [Daemon]/MulticastPort | 7",
                 "-D 2 | [Network]/DiscoveryAttempts | 7",
@@ -244,8 +244,16 @@ class SettingsReaderTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"[Daemon]\nUnicastAdress=192.0.2.1", "[daemon]\nUnicastAddress=192.0.2.1"})
-    void warnsAboutUnknownKey(String text) throws IOException {
+    void refusesUnknownKeyOfDaemonSection(String text) throws IOException {
         Files.writeString(home.resolve(".flom"), text);
+        CommandRun run = run();
+        assertThat(run.exitStatus()).isEqualTo(99);
+        assertThat(run.err()).contains(".flom line 2: [", "the nearest one is [Daemon]/UnicastAddress\n");
+    }
+
+    @Test
+    void warnsAboutUnknownKeyOfAnotherSection() throws IOException {
+        Files.writeString(home.resolve(".flom"), "[Network]\nDiscoveryTtl=1");
         assertThat(run().err()).contains(".flom line 2: FLoM has no key [");
     }
 

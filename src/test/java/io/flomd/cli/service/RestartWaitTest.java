@@ -35,7 +35,8 @@ class RestartWaitTest {
     }
 
     private CommandRun flom(String options) {
-        return CommandRun.in(dir, Map.of("FLOMD_JAR", dir + "/none"), err, (options + " -- true").split(" ", -1));
+        return CommandRun.in(
+                dir, Map.of("FLOMD_JAR", dir + "/none"), err, ("-d 5s " + options + " -- true").split(" ", -1));
     }
 
     @ParameterizedTest

@@ -14,6 +14,8 @@ import io.flomd.table.model.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ServerPlace;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -103,9 +105,10 @@ class ServerSearchTest {
     }
 
     @Test
-    void doesNotAutoStartServerToReleaseLockByKey() {
+    void doesNotAutoStartServerToReleaseLockByKey() throws IOException {
+        Files.writeString(dir.resolve(".flom"), "[Daemon]\nLifespan=5000\n");
         String key = "--release-key=" + "k".repeat(22);
-        CommandRun atSocket = CommandRun.in(dir, Map.of(), key);
+        CommandRun atSocket = CommandRun.in(dir, Map.of(), "-s", dir + "/socket", key);
         CommandRun atPort = CommandRun.in(
                 dir, Map.of(), "-a", "127.0.0.1", "-p", Integer.toString(FreePorts.one()), "-o", "20ms", key);
         assertThat(atSocket.exitStatus()).isEqualTo(99);
@@ -122,6 +125,19 @@ class ServerSearchTest {
                 CommandRun.in(dir, Map.of("FLOMD_JAR", dir.resolve("none").toString()), words);
         assertThat(run.exitStatus()).isEqualTo(99);
         assertThat(run.err()).contains("no server at").doesNotContain("retrying");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-a 127.0.0.1 -p PORT", "-A 127.0.0.1 -P PORT -I 1", "-s DIR/socket"})
+    void retriesConfiguredAddressAndStartsNoServerByDefault(String address) {
+        String options = address.replace("PORT", "" + FreePorts.one()).replace("DIR", dir.toString());
+        CommandRun run = CommandRun.in(
+                dir, Map.of("FLOMD_JAR", dir + "/none"), (options + " --reconnect-timeout=2s -- true").split(" "));
+        String rule = "; flom starts a temporary server only with -d or Lifespan";
+        assertThat(run.exitStatus()).isEqualTo(99);
+        assertThat(run.err())
+                .contains(rule + "; retrying for up to 2s\n", rule + "\nflom_client_connect: ret_cod=-105 ")
+                .doesNotContain("being started");
     }
 
     @Test
