@@ -9,6 +9,7 @@ import io.flomd.text.EscapedText;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -84,7 +85,12 @@ public record DefaultServer(CommandSettings settings, CommandContext context) {
                     "flom: port " + settings.unicastPort + " is not between 1 and " + ServerStarter.MAX_PORT);
         }
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(ServiceHttp.LOOPBACK, settings.unicastPort), CONNECT_MILLIS);
+            InetAddress loopback = InetAddress.getAllByName(ServiceHttp.LOOPBACK)[0];
+            // A TLS server reports a connection without a handshake as a rejected client.
+            boolean usesTls = settings.tlsCaCertificate != null || settings.tokenFile != null;
+            if (!usesTls || ListeningUser.at(loopback, settings.unicastPort) == null) {
+                socket.connect(new InetSocketAddress(loopback, settings.unicastPort), CONNECT_MILLIS);
+            }
             return true;
         } catch (SocketTimeoutException busy) {
             return true;

@@ -10,10 +10,12 @@ import io.flomd.restart.RestartNotes;
 import io.flomd.server.ServerSettings;
 import io.flomd.server.TestServer;
 import io.flomd.testing.FreePorts;
+import io.flomd.testing.SystemRequirements;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DefaultServerTest {
     private static final String START = "being started";
     private static final String KEY = "kkkkkkkkkkkkkkkkkkkkkk";
+    private static final int TLS_HANDSHAKE = 22;
 
     private final int port = FreePorts.one();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -191,6 +194,20 @@ class DefaultServerTest {
             assertThat(run.err()).contains("TLS");
             assertThat(server.view().resources()).isEmpty();
         }
+    }
+
+    @Test
+    void opensNoConnectionWithoutHandshakeIfTlsIsConfigured() throws Exception {
+        SystemRequirements.requireProc();
+        Path token = Files.writeString(dir.resolve("token"), "a-secret-token-0123456789");
+        CompletableFuture<CommandRun> run;
+        try (ServerSocket listener = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            run = CompletableFuture.supplyAsync(() -> flom("-d 0 --token-file=" + token + " -- true"));
+            try (Socket first = listener.accept()) {
+                assertThat(first.getInputStream().read()).isEqualTo(TLS_HANDSHAKE);
+            }
+        }
+        assertThat(run.get(1, TimeUnit.MINUTES).exitStatus()).isEqualTo(99);
     }
 
     @Test
