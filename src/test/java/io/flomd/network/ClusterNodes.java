@@ -33,6 +33,10 @@ public final class ClusterNodes implements AutoCloseable {
     private final List<String> names;
     private final Layout layout;
     private final List<String> environment;
+
+    /** The command that replaces the build and all settings, unless it is empty. */
+    private final List<String> fixedCommand;
+
     private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<String, Installation> installed = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
@@ -75,6 +79,17 @@ public final class ClusterNodes implements AutoCloseable {
      * {@code NAME=VALUE}, and then any program that wraps the server.
      */
     public ClusterNodes(Path root, Layout layout, List<String> environment, List<String> build, String... settings) {
+        this(root, layout, environment, new Installation(build, List.of(settings)), List.of());
+    }
+
+    /** Creates a persistent server that is started with exactly this command. */
+    public static ClusterNodes single(Path root, List<String> environment, List<String> command) {
+        return new ClusterNodes(root, Layout.ONE_NODE, environment, new Installation(List.of(), List.of()), command);
+    }
+
+    private ClusterNodes(
+            Path root, Layout layout, List<String> environment, Installation installation, List<String> fixedCommand) {
+        this.fixedCommand = fixedCommand;
         this.root = root;
         this.layout = layout;
         this.environment = environment;
@@ -83,7 +98,7 @@ public final class ClusterNodes implements AutoCloseable {
         for (String name : names) {
             hosts.put(name, networks.host(name));
             plug(name, "10.77.0." + name.substring(1));
-            install(name, build, settings);
+            installed.put(name, installation);
         }
         try {
             names.forEach(this::start);
@@ -192,6 +207,10 @@ public final class ClusterNodes implements AutoCloseable {
                 names.stream().map(member -> member + "=" + logAddress(member)).collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(List.of("env"));
         command.addAll(environment);
+        if (!fixedCommand.isEmpty()) {
+            command.addAll(fixedCommand);
+            return command;
+        }
         Installation installation = installed.get(name);
         List<String> build = new ArrayList<>(List.of("-Djdk.net.hosts.file=" + namesFile()));
         build.addAll(installation.build());
@@ -213,7 +232,7 @@ public final class ClusterNodes implements AutoCloseable {
     }
 
     private boolean isReady(String name) {
-        return layout == Layout.IN_MEMORY
+        return layout == Layout.IN_MEMORY || !fixedCommand.isEmpty()
                 ? ask(name, "/actuator/health/readiness").contains("\"UP\"")
                 : servers.isReady(name);
     }
