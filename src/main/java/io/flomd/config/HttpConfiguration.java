@@ -209,7 +209,7 @@ class HttpConfiguration {
             names.addAll(certificate.names().alternativeNames());
         }
         names.removeIf(String::isEmpty);
-        if (cluster.isOn()) {
+        if (cluster.isNode()) {
             names.add(cluster.own().host());
         }
         return new BrowserSecurityFilter(names, listener);

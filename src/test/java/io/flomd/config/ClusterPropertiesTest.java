@@ -137,7 +137,7 @@ class ClusterPropertiesTest {
     void clusteringIsOffWhenNoMembersAreConfigured() {
         ClusterProperties alone = withoutMembers("", "", "");
         assertThatCode(alone::check).doesNotThrowAnyException();
-        assertThat(alone.isOn()).isFalse();
+        assertThat(alone.isNode()).isFalse();
     }
 
     private static ClusterProperties withoutMembers(String node, String dataDirectory, String secret) {

@@ -104,7 +104,7 @@ public record ClusterProperties(
     private static final NodeAddress SINGLE_SERVER = new NodeAddress("n1", "127.0.0.1:0");
 
     /** Whether this server is a cluster node. A cluster may consist of a single node. */
-    public boolean isOn() {
+    public boolean isNode() {
         return !members.isEmpty();
     }
 
@@ -137,8 +137,8 @@ public record ClusterProperties(
 
     /** Rejects settings that contradict each other. */
     public void check() {
-        if (asksForMemory() && (isOn() || !dataDirectory.isEmpty())) {
-            String other = isOn() ? "members" : "data-directory = " + EscapedText.of(dataDirectory);
+        if (asksForMemory() && (isNode() || !dataDirectory.isEmpty())) {
+            String other = isNode() ? "members" : "data-directory = " + EscapedText.of(dataDirectory);
             throw new StartException("flom.cluster.storage = memory contradicts flom.cluster." + other
                     + "; remove one of the two settings");
         }
