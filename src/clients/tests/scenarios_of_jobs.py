@@ -51,13 +51,12 @@ class Caller:
         self.send("fake", method=method, arguments=arguments)
         return self.expect("fake").get("result")
 
-    def warnings(self, ignored: str = "in memory|timed out") -> list[str]:
-        """End the process, and return what it has logged, except that the server is in memory or slow."""
+    def warnings(self, ignored: str | None = "timed out") -> list[str]:
+        """End the process, and return what it has logged, by default except that the server is slow."""
         self.send("exit")
         assert self.program.status() == 0
-        return [
-            line for line in self.program.output if not line.startswith(("{", "(Use ")) and not re.search(ignored, line)
-        ]
+        lines = [line for line in self.program.output if not line.startswith(("{", "(Use "))]
+        return [line for line in lines if ignored is None or not re.search(ignored, line)]
 
 
 def outcomes(stage: Stage) -> list[str]:
@@ -170,7 +169,7 @@ def a_job_waits_for_a_server_longer_than_a_lock_without_a_wait(stage: Stage) -> 
     for caller in callers:
         caller.expect("working")
         caller.finish()
-    assert "is waiting" in callers[0].warnings(ignored="in memory")[0]
+    assert "is waiting" in callers[0].warnings(ignored=None)[0]
 
 
 @scenario()
@@ -184,7 +183,7 @@ def an_attempt_that_times_out_after_its_outage_causes_no_warning(stage: Stage) -
     caller.skip()
     caller.expect("returned", result=None)
     delay.end()
-    assert "is waiting" not in "".join(caller.warnings(ignored="in memory"))
+    assert "is waiting" not in "".join(caller.warnings(ignored=None))
 
 
 @scenario(*ALL)
@@ -374,7 +373,7 @@ def only_the_work_of_a_job_rejects_its_call_by_default(stage: Stage) -> None:
     caller.send("return")
     caller.expect("returned", result=None)
     cut_off.skip(warns=True)
-    warnings = "".join(caller.warnings() + cut_off.warnings(ignored="in memory"))
+    warnings = "".join(caller.warnings() + cut_off.warnings(ignored=None))
     assert re.findall(r"ended with (\w+)Error", warnings) == ["JobFailed", "JobFailed", "LockLost", "Unavailable"]
 
 

@@ -60,7 +60,7 @@ class ScheduledRunTest {
 
     @Test
     void failureIsReportedToEveryCallerUntilARetrySucceeds() {
-        assertEnds(job("false"), 1, "records of runs in memory");
+        assertThat(job("false")).isEqualTo(new CommandRun(1, "", "flom: resource '/nightly': the run for first failed with status 1\n"));
         assertEnds(job("-o 0 --quiet --busy-status=0 true"), 93, "the run for first failed with status 1", " false[");
         assertEnds(job("--retries=1 --hold=100ms sleep 60"), 95, "--hold");
         assertEnds(job("--retries=1 --status=failed=7 true"), 7, "attempt 2", "status 95", "no retry is left");
@@ -111,7 +111,7 @@ class ScheduledRunTest {
         assertEnds(job("false"), 0, "warning", " true[", "another program", "-r /backup -r /db");
         assertThat(job("--quiet false")).isEqualTo(SILENT);
         assertThat(job("/other/path/true --argument")).isEqualTo(SILENT);
-        assertEnds(flom("-r /second -r /nightly --run-id=first false"), 1, "in memory");
+        assertEnds(flom("-r /second -r /nightly --run-id=first false"), 1, "the run for first failed");
     }
 
     @Test
