@@ -99,7 +99,7 @@ final class ClusterNode implements AutoCloseable {
             ObjectProvider<Drain> drain,
             FatalErrorHandler fatalErrors) {
         name = cluster.own().name();
-        isSingleServer = cluster.own().port() == 0;
+        isSingleServer = cluster.isSingleServer();
         tls = cluster.bundle().isEmpty() ? null : tls(cluster, bundles, meters);
         Path directory = Objects.requireNonNull(storage.directory());
         try {

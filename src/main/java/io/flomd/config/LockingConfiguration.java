@@ -86,7 +86,7 @@ class LockingConfiguration {
     @Bean
     SingleServerStart singleServerStart(ClusterProperties cluster, @Nullable ClusterNode node) {
         return new SingleServerStart(
-                () -> node == null || cluster.isNode() || node.engine().hasEpoch());
+                () -> node == null || !cluster.isSingleServer() || node.engine().hasEpoch());
     }
 
     /** Provides the lock engine. In a cluster, the engine belongs to {@link ClusterNode}, which also closes it. */

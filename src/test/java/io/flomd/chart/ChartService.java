@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.flomd.FlomApplication;
 import io.flomd.observability.BoundedLogging;
-import io.flomd.server.FlomServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,14 +56,7 @@ final class ChartService {
         ConfigurableApplicationContext context = application.run(all.toArray(String[]::new));
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> context.getBean(BoundedLogging.class).awaitWritten(1000));
-        awaitLockTable(context);
         return context;
-    }
-
-    /** A persistent server opens its lock port only after it has elected itself. */
-    private static void awaitLockTable(ConfigurableApplicationContext context) {
-        await().atMost(Duration.ofMinutes(2))
-                .until(() -> context.getBean(FlomServer.class).address() != null);
     }
 
     /** Returns the container's environment variables, with this directory in place of the pod's volume. */

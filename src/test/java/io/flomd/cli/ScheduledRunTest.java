@@ -60,7 +60,9 @@ class ScheduledRunTest {
 
     @Test
     void failureIsReportedToEveryCallerUntilARetrySucceeds() {
-        assertThat(job("false")).isEqualTo(new CommandRun(1, "", "flom: resource '/nightly': the run for first failed with status 1\n"));
+        assertThat(job("false"))
+                .isEqualTo(
+                        new CommandRun(1, "", "flom: resource '/nightly': the run for first failed with status 1\n"));
         assertEnds(job("-o 0 --quiet --busy-status=0 true"), 93, "the run for first failed with status 1", " false[");
         assertEnds(job("--retries=1 --hold=100ms sleep 60"), 95, "--hold");
         assertEnds(job("--retries=1 --status=failed=7 true"), 7, "attempt 2", "status 95", "no retry is left");

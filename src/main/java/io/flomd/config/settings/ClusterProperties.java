@@ -108,6 +108,11 @@ public record ClusterProperties(
         return !members.isEmpty();
     }
 
+    /** Whether no other node can reach this server. The chart's single server is a member with port 0. */
+    public boolean isSingleServer() {
+        return own().port() == 0;
+    }
+
     boolean asksForMemory() {
         return storage.equals("memory");
     }
