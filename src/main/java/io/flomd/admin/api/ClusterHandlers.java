@@ -165,7 +165,7 @@ record ClusterHandlers(@Nullable ClusterPart part, AuditLog audit) {
 
     private ClusterPart cluster() {
         if (part == null) {
-            throw ApiProblem.of(ProblemType.NO_CLUSTER, "this is a server in memory (flom.cluster.members is empty)");
+            throw ApiProblem.of(ProblemType.NO_CLUSTER, "this is a server in memory (flom.cluster.storage)");
         }
         return part;
     }
