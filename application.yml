@@ -117,7 +117,7 @@ flom:
     # If true, requests that a rule would deny are logged and counted, but still allowed. Allowed: true or false
     dry-run: false
 
-  # The Raft cluster; see cluster.md. Without members and data-directory, the server keeps its locks in memory.
+  # The storage of the locks, and the Raft cluster; see install.md and cluster.md.
   cluster:
     # Up to 7 nodes, each written as name=host or name=host:port. Use the same list on every node. A new cluster needs
     # an odd number of nodes. Allowed: nodes in the form n1=host or n1=host:port, separated by commas

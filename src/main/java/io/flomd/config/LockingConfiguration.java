@@ -69,7 +69,7 @@ class LockingConfiguration {
     @Bean
     Storage storage(ClusterProperties cluster, FlomProperties.Daemon daemon, Environment environment) {
         Storage storage = Storage.of(cluster, daemon.unicastPort(), environment::getProperty);
-        storage.prepare();
+        storage.prepare(() -> RestartAnnouncer.noteFor(daemon.unicastPort()));
         return storage;
     }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +34,18 @@ final class RestartAnnouncer implements ApplicationListener<ApplicationReadyEven
 
     /** @param grace zero if the server promises nothing */
     RestartAnnouncer(FlomProperties.Daemon daemon, boolean isDiscoverable, Duration grace) {
-        RestartNotes notes = RestartNotes.ofHost(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
-        this.keeper = new NoteKeeper(notes, places(daemon, isDiscoverable), grace);
+        this.keeper = new NoteKeeper(notes(), places(daemon, isDiscoverable), grace);
+    }
+
+    private static RestartNotes notes() {
+        return RestartNotes.ofHost(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
+    }
+
+    /** Returns the file of a note that an earlier server has left for this port. */
+    static Optional<Path> noteFor(int port) {
+        return notes().find(List.of(Place.ofPort(port))).stream()
+                .map(RestartNotes.Note::file)
+                .findFirst();
     }
 
     @Override

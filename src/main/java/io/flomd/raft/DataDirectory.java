@@ -125,7 +125,7 @@ final class DataDirectory implements AutoCloseable {
         }
         file.close();
         throw new StartRefusedException("flom.cluster.data-directory = " + root
-                + ": another process is using it; each server needs its own directory");
+                + ": another process is using it; stop the other server, or give each its own ports and directory");
     }
 
     /**

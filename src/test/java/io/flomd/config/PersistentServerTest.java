@@ -1,6 +1,7 @@
 package io.flomd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.ClientSettings;
@@ -14,6 +15,8 @@ import io.flomd.server.FlomServer;
 import io.flomd.table.WholeTable;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -83,8 +86,10 @@ class PersistentServerTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void keepsLockThroughRestartWithoutStorageSettingsAndServesAsSoonAsItIsUp(CapturedOutput output)
-            throws InterruptedException {
+            throws InterruptedException, IOException {
         int port = FreePorts.one();
+        // An earlier test may have left a restart note for this port.
+        Files.createDirectory(directory.resolve("single-" + port));
         for (boolean isFree : new boolean[] {true, false}) {
             try (ConfigurableApplicationContext server = StartTest.start(
                             "--flom.discovery.enabled=false",
@@ -102,6 +107,9 @@ class PersistentServerTest {
             }
         }
         assertThat(output.getAll()).contains("stored in " + directory.resolve("single-" + port));
+        assertThatThrownBy(() -> StartTest.start(
+                        "--flom.daemon.unicast-port=" + port, "--STATE_DIRECTORY=" + directory.resolve("other")))
+                .hasStackTraceContaining("would begin a second lock table");
     }
 
     @Test

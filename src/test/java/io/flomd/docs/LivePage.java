@@ -90,6 +90,8 @@ final class LivePage {
         List<Block> blocks = withPrograms ? page.blocks() : withoutPrograms(page);
         Map<String, String> ports = freePorts();
         prepare(folder, ports);
+        // A server refuses to create its directory if an earlier test has left a restart note for the same port.
+        Files.createDirectories(folder.resolve("state/flomd/single-" + ports.get("28015")));
         try (DocShell shell = new DocShell(folder, environment(folder, ports), standIns(folder, ports))) {
             if (page.links().stream().anyMatch(link -> link.target().equals(HOST_SETUP))) {
                 shell.run(hostSetup());

@@ -6,6 +6,8 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,9 +78,10 @@ public record Storage(@Nullable Path directory, boolean isDefault) {
     /**
      * Creates a default directory. Only its owner may enter it, because the data contains the keys of leases.
      *
+     * @param restartNote finds the note of a server that has stopped at this port and whose promises still hold
      * @throws StartException if the server cannot write there, or would begin a second lock table beside a stored one
      */
-    public void prepare() {
+    public void prepare(Supplier<Optional<Path>> restartNote) {
         if (directory == null || !isDefault) {
             return;
         }
@@ -88,6 +91,14 @@ public record Storage(@Nullable Path directory, boolean isDefault) {
             throw new StartException(EscapedText.of(state + " contains data of flomd, but flom.cluster.data-directory"
                     + " is empty, so this server would begin a second lock table in " + directory
                     + "; state the directory that it should use, and the members if it is a cluster node"));
+        }
+        // Another user, home or XDG_STATE_HOME changes the default directory, although no setting has changed.
+        Optional<Path> note = Files.exists(directory) ? Optional.empty() : restartNote.get();
+        if (note.isPresent()) {
+            throw new StartException(EscapedText.of("a server has just stopped at this port, and its jobs may still be"
+                    + " running, but this one would begin a second lock table in " + directory
+                    + "; set flom.cluster.data-directory to the directory that the other server has logged, or delete "
+                    + note.get() + " to start without its locks"));
         }
         try {
             if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {

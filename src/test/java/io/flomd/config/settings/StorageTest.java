@@ -1,6 +1,7 @@
 package io.flomd.config.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,14 +67,14 @@ class StorageTest {
     @Test
     void namesDirectoryAndBothRemediesWhenItCannotBeCreated() throws IOException {
         Path file = Files.createFile(state.resolve("file"));
-        assertThatThrownBy(storage(28_015, "STATE_DIRECTORY=" + file)::prepare)
+        assertThatThrownBy(() -> storage(28_015, "STATE_DIRECTORY=" + file).prepare(Optional::empty))
                 .hasMessageContaining(file.resolve("single").toString())
                 .hasMessageContainingAll(REMEDIES);
     }
 
     @Test
     void hidesDefaultDirectoryFromOtherUsers() throws IOException {
-        storage(28_015, "STATE_DIRECTORY=" + state).prepare();
+        storage(28_015, "STATE_DIRECTORY=" + state).prepare(Optional::empty);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(state.resolve("single"))))
                 .isEqualTo("rwx------");
     }
@@ -80,8 +82,20 @@ class StorageTest {
     @Test
     void refusesToBeginSecondTableBesideStoredData() throws IOException {
         Files.createFile(state.resolve("node"));
-        assertThatThrownBy(storage(28_015, "STATE_DIRECTORY=" + state)::prepare)
+        assertThatThrownBy(() -> storage(28_015, "STATE_DIRECTORY=" + state).prepare(Optional::empty))
                 .hasMessageContainingAll(state + " contains data of flomd", "flom.cluster.data-directory");
         assertThat(state.resolve("single")).doesNotExist();
+    }
+
+    @Test
+    void refusesNewDirectoryWhilePromisesOfAnotherServerHold() throws IOException {
+        Storage storage = storage(28_015, "STATE_DIRECTORY=" + state);
+        Optional<Path> note = Optional.of(Path.of("/tmp/note"));
+        assertThatThrownBy(() -> storage.prepare(() -> note))
+                .hasMessageContainingAll("second lock table", "flom.cluster.data-directory", "delete /tmp/note");
+        assertThat(state.resolve("single")).doesNotExist();
+
+        Files.createDirectory(state.resolve("single"));
+        assertThatCode(() -> storage.prepare(() -> note)).doesNotThrowAnyException();
     }
 }
