@@ -107,10 +107,13 @@ public final class FlomConf {
         for (Entry entry : unknownEntries()) {
             if (FlomConfKey.resemblesDaemonSection(entry.section())) {
                 String written = EscapedText.of(withoutPasswords("[" + entry.section() + "]/" + entry.key()));
+                String advice = entry.key().startsWith(";")
+                        ? "a comment must begin with #"
+                        : "the nearest one is "
+                                + FlomConfKey.nearest(entry.key()).label();
                 throw new FlomConfException(
                         Kind.BAD_VALUE,
-                        source + " line " + entry.line() + ": " + written + " is not a known key; the nearest one is "
-                                + FlomConfKey.nearest(entry.key()).label());
+                        source + " line " + entry.line() + ": " + written + " is not a known key; " + advice);
             }
         }
     }

@@ -188,6 +188,11 @@ class FlomConfTest {
     }
 
     @Test
+    void namesTheCommentSignWhenKeyOfDaemonSectionFollowsASemicolon() {
+        assertThatThrownBy(() -> parse("[Daemon]\n;UnicastPort=28015")).hasMessageEndingWith("must begin with #");
+    }
+
+    @Test
     void escapesUnknownKeyInItsError() {
         assertThatThrownBy(() -> parse("[Daemon]\na\u001bb=1")).hasMessageContaining("[Daemon]/a\\u001bb is");
     }
