@@ -1,5 +1,6 @@
 package io.flomd.server;
 
+import io.flomd.wire.PortAlias;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
@@ -38,6 +39,7 @@ final class SocketFile {
 
     private final Path path;
     private final Path temporary;
+    private @Nullable Path alias;
     /** Directory for the symbolic links that shorten long paths; null if none was needed. */
     private @Nullable Path links;
     /**
@@ -86,6 +88,17 @@ final class SocketFile {
         }
     }
 
+    /** Gives the published socket its {@link PortAlias}. Without one, flom only needs an address to choose. */
+    void addAlias(int port) {
+        Path name = PortAlias.of(path, port);
+        try {
+            Files.deleteIfExists(name);
+            alias = Files.createLink(name, path);
+        } catch (IOException e) {
+            LOG.warn("cannot create {}, so flom takes the socket and the port for two servers: {}", name, e.toString());
+        }
+    }
+
     /**
      * Creates a symbolic link as a short alias for a long path. The length limit applies to the path that is passed to
      * the system call, not to the link's target.
@@ -124,6 +137,9 @@ final class SocketFile {
         try {
             if (isPublished()) {
                 Files.delete(path);
+                if (alias != null) {
+                    Files.delete(alias);
+                }
             }
         } catch (NoSuchFileException goneAlready) {
             return;

@@ -1,8 +1,11 @@
 package io.flomd.server;
 
+import io.flomd.wire.PortAlias;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -27,13 +30,20 @@ final class UnixSocketListener {
     private final Path path;
     private final SocketFile file;
     private final String permissions;
+    /** The configured port at 127.0.0.1, or 0 if there is none. */
+    private final int loopbackPort;
+
     private final SocketTransport transport;
     private final ScheduledExecutorService watch =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("flom-socket-file", true));
     private @Nullable DisposableServer server;
     private boolean hasWarned;
 
-    UnixSocketListener(ServerSettings settings) {
+    /** @param tcp the address at which the server also listens */
+    UnixSocketListener(ServerSettings settings, InetSocketAddress tcp) {
+        boolean isAtLoopback =
+                tcp.getAddress().isAnyLocalAddress() || tcp.getAddress().equals(NetUtil.LOCALHOST4);
+        this.loopbackPort = isAtLoopback ? settings.port() : 0;
         this.path = Path.of(settings.socketPath());
         this.file = new SocketFile(path, Path.of(System.getProperty("java.io.tmpdir")));
         this.permissions = settings.socketPermissions();
@@ -68,6 +78,9 @@ final class UnixSocketListener {
                     permissions,
                     bound -> server = unbound.bindAddress(() -> new DomainSocketAddress(bound.toFile()))
                             .bindNow(TIMEOUT));
+            if (loopbackPort != 0 && PortAlias.isNeededFor(path)) {
+                file.addAlias(loopbackPort);
+            }
         } catch (IOException | RuntimeException e) {
             close();
             throw e;

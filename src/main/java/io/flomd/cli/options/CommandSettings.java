@@ -93,6 +93,8 @@ public final class CommandSettings {
 
     /** Whether no address is set, no server has answered at the default ones, and none may be started. */
     public boolean expectsNoServer;
+    /** Whether a server has left a restart note for the loopback port, although none is expected. */
+    public boolean isRestartingAtPort;
 
     /** The idle timeout of a temporary server. With 0, none is started. */
     public int daemonLifespanMillis;
@@ -212,9 +214,10 @@ public final class CommandSettings {
         }
     }
 
-    /** Makes the run fail after one attempt, because nothing says that a server will appear. */
-    public void expectNoServer() {
+    /** Makes the run fail after one attempt, because no address says which server to wait for. */
+    public void expectNoServer(boolean hasNoteForPort) {
         expectsNoServer = true;
+        isRestartingAtPort = hasNoteForPort;
         reconnectTimeoutMillis = 0;
     }
 
@@ -388,6 +391,8 @@ public final class CommandSettings {
                     + EscapedText.of(socketName));
         } else if (line.has(Options.MULTICAST_PORT)) {
             output.err("flom: warning: a multicast port has no effect without -A GROUP");
+        } else if (line.has(Options.UNICAST_PORT) && action.usesOnlyHttp() && showUrl == null) {
+            output.err("flom: warning: -p does not select the HTTP port of a permanent server; use --show-url");
         }
         if (unicastAddress != null && unicastServer() instanceof ServerAddress.Tcp alone) {
             unicastAddress = alone.host();

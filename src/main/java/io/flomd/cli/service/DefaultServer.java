@@ -6,6 +6,7 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.restart.Place;
 import io.flomd.restart.RestartNotes;
 import io.flomd.text.EscapedText;
+import io.flomd.wire.PortAlias;
 import java.io.File;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,6 +17,7 @@ import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -36,16 +38,22 @@ public record DefaultServer(CommandSettings settings, CommandContext context) {
         }
         String socket = context.defaultSocket();
         boolean isAtSocket = answersAt(socket);
-        boolean isAtPort = answersAtPort();
+        boolean isAtPort = answersAtPort() && !(isAtSocket && PortAlias.exists(Path.of(socket), settings.unicastPort));
         if (isAtSocket && isAtPort) {
             throw CommandFailure.error("flom: no address is set, and servers answer both at socket "
                     + EscapedText.of(socket) + " and at " + loopback(settings) + "; choose one with -s "
                     + EscapedText.of(socket) + " or -a " + ServiceHttp.LOOPBACK + ", or stop the other");
         } else if (isAtPort || (!isAtSocket && settings.asksForServer() && isRestartingAtPort())) {
             settings.usePermanentServer(ServiceHttp.LOOPBACK);
-        } else if (!isAtSocket && !settings.asksForServer()) {
-            settings.expectNoServer();
+        } else if (!isAtSocket && !settings.asksForServer() && !hasNote(Place.ofSocket(Path.of(socket)))) {
+            settings.expectNoServer(hasNote(Place.ofPort(settings.unicastPort)));
         }
+    }
+
+    private boolean hasNote(Place place) {
+        return !RestartNotes.ofHost(context.tempDirectory())
+                .find(List.of(place))
+                .isEmpty();
     }
 
     static String loopback(CommandSettings settings) {

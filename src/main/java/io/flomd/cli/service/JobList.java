@@ -49,8 +49,9 @@ public record JobList(ServiceHttp http, boolean onlyFailing) {
                 if (!failure.isNoServer()) {
                     throw failure;
                 } else if (left <= 0) {
+                    long millis = http.settings().reconnectTimeoutMillis;
                     throw failure.because(
-                            "no server was ready within " + TimeWithUnit.of(http.settings().reconnectTimeoutMillis)
+                            "no server was ready" + (millis == 0 ? "" : " within " + TimeWithUnit.of(millis))
                                     + "; it may be down, so that no job can run, or this host has the wrong address or TLS settings");
                 } else if (pause == FIRST_PAUSE_MILLIS) {
                     onWait.accept(failure);

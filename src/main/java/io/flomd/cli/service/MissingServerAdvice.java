@@ -12,6 +12,9 @@ public final class MissingServerAdvice {
     public static String of(CommandSettings settings, FlomException failure) {
         if (!(failure instanceof ServerUnavailableException)) {
             return "";
+        } else if (settings.isRestartingAtPort) {
+            return "; the server at " + DefaultServer.loopback(settings)
+                    + " has stopped or is restarting; start it, or wait for it with -a " + ServiceHttp.LOOPBACK;
         } else if (settings.expectsNoServer) {
             return "; none answers at " + DefaultServer.loopback(settings) + " either; "
                     + (settings.canUseTemporaryServer()

@@ -11,6 +11,7 @@ import io.flomd.server.ServerSettings;
 import io.flomd.server.TestServer;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.SystemRequirements;
+import io.flomd.wire.PortAlias;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DefaultServerTest {
     private static final String START = "being started";
     private static final String KEY = "kkkkkkkkkkkkkkkkkkkkkk";
+    private static final String NO_HTTP_PORT =
+            "flom: warning: -p does not select the HTTP port of a permanent server; use --show-url\n";
     private static final int TLS_HANDSHAKE = 22;
 
     private final int port = FreePorts.one();
@@ -80,6 +83,47 @@ class DefaultServerTest {
     }
 
     @Test
+    void usesServerThatListensOnBothButNotALaterOneThatOnlyTakesTheSocket() throws IOException {
+        ServerSettings onSocket = TestServer.with(TestServer.settings("127.0.0.1"), "socketPath", socket().toString());
+        Path alias = PortAlias.of(socket(), port);
+        try (TestServer server = new TestServer(TestServer.with(onSocket, "port", port), EngineClock.WALL)) {
+            assertUsedBy("", server);
+            Files.createLink(dir.resolve("left-by-a-crash"), alias);
+        }
+        assertThat(alias).doesNotExist();
+
+        Files.move(dir.resolve("left-by-a-crash"), alias);
+        try (TestServer atPort = serverWith("port", port);
+                TestServer atSocket = new TestServer(onSocket, EngineClock.WALL)) {
+            assertThat(flom("-- true").err()).contains("servers answer both");
+            assertThat(atPort.view().resources()).isEmpty();
+            assertThat(atSocket.view().resources()).isEmpty();
+        }
+    }
+
+    @Test
+    void waitsForServerThatIsRestartingAtTheSocket() throws Exception {
+        new RestartNotes(List.of(dir), System::currentTimeMillis)
+                .leave(List.of(Place.ofSocket(socket())), Duration.ofMinutes(5));
+        CompletableFuture<CommandRun> waiter = CompletableFuture.supplyAsync(() -> flom("-- true"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> err.toString(StandardCharsets.UTF_8).contains("retrying"));
+        try (TestServer server = serverWith("socketPath", socket().toString())) {
+            assertThat(waiter.get(1, TimeUnit.MINUTES).exitStatus()).isZero();
+            assertThat(server.applied).isNotEmpty();
+        }
+    }
+
+    @Test
+    void offersNoTemporaryServerWhileServerIsRestartingAtThePort() throws IOException {
+        new RestartNotes(List.of(dir), System::currentTimeMillis)
+                .leave(List.of(Place.ofPort(port)), Duration.ofMinutes(5));
+        assertThat(flom("-- true").err())
+                .contains("is restarting; start it, or wait for it with -a 127.0.0.1")
+                .doesNotContain("-d 5s", "retrying");
+    }
+
+    @Test
     void ignoresSocketThatAServerHasLeftBehind() throws IOException {
         ServerSocketChannel.open(StandardProtocolFamily.UNIX)
                 .bind(UnixDomainSocketAddress.of(socket()))
@@ -110,7 +154,8 @@ class DefaultServerTest {
                     .isEqualTo(new CommandRun(
                             99,
                             "",
-                            "flom: no address is set, and servers answer both at socket " + socket()
+                            (options.equals("--show") ? NO_HTTP_PORT : "")
+                                    + "flom: no address is set, and servers answer both at socket " + socket()
                                     + " and at 127.0.0.1:" + port + "; choose one with -s " + socket()
                                     + " or -a 127.0.0.1, or stop the other\n"));
             assertThat(atSocket.view().resources()).isEmpty();
