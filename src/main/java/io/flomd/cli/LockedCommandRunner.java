@@ -123,7 +123,11 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         try {
             process = launcher == null
                     ? command.start()
-                    : command.start(launcher, wordsBefore, started, settings.terminatesOnLoss());
+                    : command.start(
+                            launcher,
+                            wordsBefore,
+                            started,
+                            settings.terminatesOnLoss() ? settings.terminationByWatcher() : null);
         } catch (IOException e) {
             report(false, ExitStatus.UNABLE_TO_EXECUTE_COMMAND);
             release(ExitStatus.UNABLE_TO_EXECUTE_COMMAND);
@@ -274,7 +278,10 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
         KillWatcher watcher = handle.isEmpty()
                 ? null
                 : KillWatcher.start(
-                        handle.get().pid(), mark, settings.termination(), launcher == null ? 0 : launcher.guard());
+                        handle.get().pid(),
+                        mark,
+                        settings.terminationByWatcher(),
+                        launcher == null ? 0 : launcher.guard());
         try {
             return process.await();
         } finally {
@@ -288,8 +295,9 @@ final class LockedCommandRunner implements Consumer<LockLoss> {
     public synchronized void accept(LockLoss loss) {
         lossReported |= !hasExited && tree != null;
         Duration timeToStop = lock == null ? null : lock.timeToStop().orElse(null);
-        if (tree != null && timeToStop != null && settings.terminatesOnLoss()) {
-            tree.killWithin(timeToStop);
+        if (tree != null && settings.terminatesOnLoss()) {
+            Duration stated = settings.stopTime();
+            tree.killWithin(timeToStop == null || stated.compareTo(timeToStop) < 0 ? stated : timeToStop);
         }
         // Only a loss of contact with flomd has a time to stop. A lease would not outlast a promise either.
         String advice = timeToStop != null && !hasLease && !trace.isServerRestarting

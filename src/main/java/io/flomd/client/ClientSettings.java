@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.client.transport.Times;
+import io.flomd.wire.StopAttributes;
 import io.flomd.wire.TableIdentity;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -20,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods of {@link Builder} describe each setting and its default.
  */
 public final class ClientSettings {
+    /** The time that a server adds to the stop time, in which the news of the loss reaches the work. */
+    private static final long STOP_MARGIN_MILLIS = 2_000;
+
+    /** The longest {@linkplain Builder#stopTime stop time}, which is just under ten minutes. */
+    public static final Duration MAX_STOP_TIME = Duration.ofMillis(StopAttributes.MAX_MILLIS - STOP_MARGIN_MILLIS);
+
+    private static final Duration STOP_TIME = Duration.ofSeconds(5);
     private static final int MAX_OUTAGE_WAITERS = 3;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
@@ -54,6 +62,8 @@ public final class ClientSettings {
     private final @Nullable String task;
     private final Duration tryTimeout;
     private final boolean crashDetection;
+    private final Duration stopTime;
+    private final boolean workOutlivesProcess;
     private final @Nullable ClientToken clientToken;
     private final @Nullable String serviceName;
     private final int maxOutageWaiters;
@@ -80,6 +90,8 @@ public final class ClientSettings {
         task = builder.task;
         tryTimeout = builder.tryTimeout;
         crashDetection = builder.crashDetection;
+        stopTime = builder.stopTime;
+        workOutlivesProcess = builder.workOutlivesProcess;
         clientToken = builder.clientToken;
         serviceName = builder.serviceName;
         maxOutageWaiters = builder.maxOutageWaiters;
@@ -92,6 +104,9 @@ public final class ClientSettings {
         positive("close timeout", closeTimeout);
         positive("node timeout", nodeTimeout);
         positive("try timeout", tryTimeout);
+        if (stopTime.isNegative() || stopTime.compareTo(MAX_STOP_TIME) > 0) {
+            throw new IllegalArgumentException("stop time " + stopTime + " is not between zero and " + MAX_STOP_TIME);
+        }
         if (clientToken != null && tls != null) {
             throw new IllegalArgumentException("a client has either a certificate or a token, not both");
         }
@@ -235,6 +250,19 @@ public final class ClientSettings {
         return crashDetection;
     }
 
+    /** Returns the value of {@link Builder#stopTime}. */
+    public Duration stopTime() {
+        return stopTime;
+    }
+
+    /** Returns the stop time that the client states to its servers, or null if it states none. */
+    @Nullable
+    StopAttributes statedStopTime() {
+        return stopTime.isZero()
+                ? null
+                : new StopAttributes(stopTime.toMillis() + STOP_MARGIN_MILLIS, workOutlivesProcess);
+    }
+
     /** Returns the value of {@link Builder#clientToken}. */
     public @Nullable ClientToken clientToken() {
         return clientToken;
@@ -291,6 +319,8 @@ public final class ClientSettings {
         values.put("task", task);
         values.put("tryTimeout", tryTimeout);
         values.put("crashDetection", crashDetection);
+        values.put("stopTime", stopTime);
+        values.put("workOutlivesProcess", workOutlivesProcess);
         values.put("clientToken", clientToken);
         values.put("serviceName", serviceName);
         values.put("maxOutageWaiters", maxOutageWaiters);
@@ -341,6 +371,8 @@ public final class ClientSettings {
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
         private int maxOutageWaiters = MAX_OUTAGE_WAITERS;
         private boolean crashDetection;
+        private Duration stopTime = STOP_TIME;
+        private boolean workOutlivesProcess;
         private @Nullable ClientToken clientToken;
         private int maxLocksPerConnection = MAX_LOCKS_PER_CONNECTION;
         private @Nullable String peerId = MachineId.read();
@@ -518,6 +550,23 @@ public final class ClientSettings {
          */
         public Builder crashDetection(boolean enabled) {
             crashDetection = enabled;
+            return this;
+        }
+
+        /**
+         * Sets how long the application needs to stop its work after it is told of a {@linkplain HeldLock#onLost loss}.
+         * If an operator revokes a lock, or a proxy closes its connection, the server keeps the lock for this time and
+         * two seconds more. After a revocation, the release of the lost lock ends that time early. The default is 5
+         * seconds, and zero lets the next client start at once.
+         */
+        public Builder stopTime(Duration time) {
+            stopTime = time;
+            return this;
+        }
+
+        /** Makes the stop time apply after the end of this process too. */
+        Builder workOutlivesProcess() {
+            workOutlivesProcess = true;
             return this;
         }
 

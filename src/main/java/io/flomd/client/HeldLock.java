@@ -233,7 +233,8 @@ public final class HeldLock implements AutoCloseable {
     /**
      * Returns the time within which the work must stop, after the lock was lost because the client lost contact with
      * its server. No server releases the lock for silence during that time. A server that has restarted without its
-     * data, or that has seen the connection close, may grant it sooner.
+     * data may grant it sooner, and one that has seen the connection close waits only for the
+     * {@linkplain ClientSettings.Builder#stopTime stop time}.
      *
      * @return zero if the time has passed; empty if the lock is not lost, if the server reported the loss, or if the
      *     client sends no heartbeats

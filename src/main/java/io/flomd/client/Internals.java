@@ -7,6 +7,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.wire.CompoundAttributes;
 import io.flomd.wire.OptionAttributes;
 import io.flomd.wire.ReturnCode;
+import io.flomd.wire.StopAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +65,10 @@ public final class Internals {
 
     public static LockRequest withMode(LockRequest request, Set<ResourceName> names, LockMode mode) {
         return request.withMode(names, mode);
+    }
+
+    public static @Nullable StopAttributes statedStopTime(ClientSettings settings) {
+        return settings.statedStopTime();
     }
 
     public static void onLoss(HeldLock lock, LockLoss loss) {

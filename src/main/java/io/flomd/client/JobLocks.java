@@ -50,6 +50,11 @@ public final class JobLocks {
         client.stayForPromise();
     }
 
+    /** Declares that the jobs are processes of their own, which need their stop time even if this one is killed. */
+    public static ClientSettings.Builder forChildProcesses(ClientSettings.Builder settings) {
+        return settings.workOutlivesProcess();
+    }
+
     /** Ends every wait for a restarting server within a few seconds. Call it only when all jobs have ended. */
     public static void stopStaying(FlomClient client) {
         client.stopStaying();

@@ -79,8 +79,8 @@ final class LingerPolicy {
         } else if (command instanceof LeaseCommand.Release release) {
             return isInBackground && add(false, locks -> locks.holdsUncontended(release.key(), release.number()));
         }
-        // No client waits for the result of an Identify command.
-        return command instanceof LockCommand.Identify;
+        // No client waits for the result of these commands, so they go with its next request.
+        return command instanceof LockCommand.Identify || command instanceof LockCommand.StateStopTime;
     }
 
     private boolean add(boolean isRequest, Predicate<LockTable> condition) {

@@ -2,6 +2,7 @@ package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Disconnect;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.SessionId;
 import java.util.function.Supplier;
@@ -66,8 +67,13 @@ public interface LockSession {
     void drain();
 
     /**
-     * Ends the session and releases all its locks. {@link io.flomd.table.model.LockEffect.SessionEnded} follows as its
-     * last effect.
+     * Ends the session with all its locks. {@link io.flomd.table.model.LockEffect.SessionEnded} follows as its last
+     * effect.
      */
-    void close();
+    default void close() {
+        close(Disconnect.BROKEN);
+    }
+
+    /** Like {@link #close()}. It may be called only if {@link LockEngine#stateStopTime} has accepted a stop time. */
+    void close(Disconnect how);
 }

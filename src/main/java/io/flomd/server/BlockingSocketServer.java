@@ -174,6 +174,12 @@ public final class BlockingSocketServer implements AutoCloseable {
             schedule(Duration.ZERO, begun::onInputEnd);
         }
 
+        /** Returns true, because the clients of a test run on the server's host. */
+        @Override
+        public boolean isDirect() {
+            return true;
+        }
+
         @Override
         public SocketAddress peer() {
             return socket.getRemoteSocketAddress();

@@ -71,6 +71,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     private @Nullable Conversation conversation;
     private @Nullable ScheduledFuture<?> timeout;
     private boolean reading;
+    private boolean isDirect;
     /** Whether reading is paused until earlier requests are answered. */
     private boolean blocked;
     /** Whether the rate limit has paused this connection, and a timer is set to resume it. */
@@ -86,6 +87,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         this.channel = channel;
         this.info = info;
         this.permit = permit;
+        this.isDirect = info.isUnix();
         ServerSettings settings = server.settings;
         this.outbox = new Outbox(
                 channel,
@@ -220,10 +222,16 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public Duration expectHeartbeats(String clientAddress) {
         Duration timeout = server.settings.keepalive().detectionTime();
-        if (!ProcessEndWatch.isDirect(channel, clientAddress)) {
+        isDirect |= ProcessEndWatch.isDirect(channel, clientAddress);
+        if (!isDirect) {
             channel.pipeline().addFirst(new IdleStateHandler(timeout.toMillis(), 0, 0, TimeUnit.MILLISECONDS));
         }
         return timeout;
+    }
+
+    @Override
+    public boolean isDirect() {
+        return isDirect;
     }
 
     @Override
@@ -243,6 +251,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         if (conversation().isLive() && countLoss(Loss.VANISHED)) {
             warn("{} has vanished; closing its connection and releasing its locks: no response for {} s");
         }
+        conversation().onVanished();
         channel.close();
     }
 

@@ -45,6 +45,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param serviceName With multicast, the service name of the server. The client ignores all other servers.
  * @param maxOutageWaiters How many calls with a wait time of at most 30s wait for a server once an outage has lasted
  *     longer than that wait time. Further ones fail at once.
+ * @param stopTime How long the application needs to stop its work after the loss of a lock. After a revocation, the
+ *     next holder waits this long and two seconds more, or until the lock is released.
  */
 public record FlomClientProperties(
         @DefaultValue("localhost") String server,
@@ -75,7 +77,10 @@ public record FlomClientProperties(
         @DefaultValue("false") boolean crashDetection,
         @DefaultValue("safe") JpaRefresh jpaRefresh,
         @DefaultValue("") String serviceName,
-        @DefaultValue("3") int maxOutageWaiters) {
+        @DefaultValue("3") int maxOutageWaiters,
+
+        @DefaultValue("5s") @DurationUnit(ChronoUnit.SECONDS)
+        Duration stopTime) {
     static final String PREFIX = "flom.client";
 
     private static final String MULTICAST = "multicast:";

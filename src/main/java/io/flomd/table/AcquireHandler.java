@@ -3,6 +3,7 @@ package io.flomd.table;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.collection.Items;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
@@ -12,6 +13,8 @@ import io.flomd.table.model.Refusal;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
+import io.flomd.text.BoundedText;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -192,7 +195,9 @@ final class AcquireHandler {
         assignPriority(claim, compound);
         List<Claim> revoked = claim.options.takesOver() ? revokeBlockers(claim) : List.of();
 
-        Refusal refusal = grantOrEnqueue(claim, compound, request.mayWait(), immediate);
+        // A revoked lock stays in place while its holder stops.
+        boolean mayWait = request.mayWait() || Items.any(revoked, Claim::isHeld);
+        Refusal refusal = grantOrEnqueue(claim, compound, mayWait, immediate);
         if (refusal != null) {
             refuse(claim, refusal, immediate);
         } else if (claim.options.group() != null && compound == null) {
@@ -284,7 +289,8 @@ final class AcquireHandler {
         Resource resource = claim.attachment.resource;
         if (resource.waitsForItself(claim, table.context)) {
             return Refusal.WAITS_FOR_ITSELF;
-        } else if (resource.waiterCount() >= table.state.limits.get(TableLimit.WAITERS_PER_RESOURCE)) {
+        } else if (resource.waiterCount() >= table.state.limits.get(TableLimit.WAITERS_PER_RESOURCE)
+                && !claim.isTakingOver()) {
             return Refusal.TOO_MANY_WAITERS;
         } else if (table.context.upgrades.isFull(claim)) {
             return Refusal.TOO_MANY_UPGRADES;
@@ -321,9 +327,8 @@ final class AcquireHandler {
     }
 
     /**
-     * Returns the locks that must be revoked so that the claim can be granted at once. Returns null if revoking them
-     * would not be enough, or if the number of these locks and their child locks exceeds
-     * {@link LockTable#MAX_LOST_PER_COMMAND}.
+     * Returns the locks that must be revoked so that the claim can be granted. Returns null if revoking them would not
+     * be enough, or if the number of these locks and their child locks exceeds {@link LockTable#MAX_LOST_PER_COMMAND}.
      */
     @Nullable
     List<Claim> revocable(Claim claim) {
@@ -359,8 +364,26 @@ final class AcquireHandler {
                 table.state.rules.takeoverOutranksChildren()
                         ? Claim.TAKEOVER_PRIORITY
                         : Claim.LEVEL_3_TAKEOVER_PRIORITY);
-        blockers.forEach(holder -> table.sessionCleanup.revoke(holder, claim.takeOverReason()));
+        refuseEarlierTakeovers(claim);
+        blockers.forEach(holder -> table.sessionCleanup.revoke(holder, claim.takeOverReason(), false));
         return blockers;
+    }
+
+    /** An earlier takeover that still waits would get the lock first, and nothing would revoke it then. */
+    private void refuseEarlierTakeovers(Claim claim) {
+        Resource resource = claim.attachment.resource;
+        List<Claim> rivals = new ArrayList<>();
+        for (Claim waiter : resource.waitersAfter(Long.MIN_VALUE)) {
+            if (!waiter.isTakingOver()) {
+                break;
+            } else if (resource.blocks(waiter, claim)) {
+                rivals.add(waiter);
+            }
+        }
+        for (Claim rival : rivals) {
+            resource.refuseWaiter(rival, Refusal.REVOKED, null, BoundedText.of(claim.takeOverReason()), table.context);
+            table.serveLater(resource);
+        }
     }
 
     private void awaitCreation(Session session, long number, AcquireRequest request, boolean immediate) {

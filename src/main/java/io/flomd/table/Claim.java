@@ -136,6 +136,21 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return queueIndex >= 0;
     }
 
+    /** Whether the claim is a lock, and has not been removed from its resource. */
+    boolean isHeld() {
+        return attachment.resource.holder(token) == this;
+    }
+
+    /** See {@link StoppingLocks}. */
+    boolean isStopping() {
+        return attachment.session.stoppingFor != null;
+    }
+
+    /** Whether the claim has revoked the locks that block it, and waits for their holders to stop. */
+    boolean isTakingOver() {
+        return token == 0 && priority() == TAKEOVER_PRIORITY;
+    }
+
     SessionId session() {
         return attachment.session.id;
     }
@@ -187,6 +202,9 @@ final class Claim extends AppendList.Entry implements Groups.Member {
      */
     SessionInfo owner() {
         SessionInfo info = attachment.session.info;
+        if (isStopping()) {
+            return info.asStopping();
+        }
         return attachment.session.id.isKept() ? info.asKeeper() : info;
     }
 

@@ -122,7 +122,7 @@ final class CommandApplier implements LockCommand.Handler {
     public void onCloseSession(LockCommand.CloseSession command) {
         Session session = beginNext(command);
         if (session != null) {
-            sessionCleanup.end(session, SessionEnd.CLOSED, null, null);
+            sessionCleanup.close(session, command.how());
         }
     }
 
@@ -131,6 +131,21 @@ final class CommandApplier implements LockCommand.Handler {
         Session session = beginNext(command);
         if (session != null) {
             sessionCleanup.drain(session);
+        }
+    }
+
+    @Override
+    public void onStateStopTime(LockCommand.StateStopTime command) {
+        Session session = table.sessions.get(command.session());
+        if (session != null && begin(command, state.rules.hasStopTimes() && !session.id.isKept())) {
+            session.stopTime = command.stopTime();
+        }
+    }
+
+    @Override
+    public void onEndStopTime(LockCommand.EndStopTime command) {
+        if (begin(command, state.rules.hasStopTimes())) {
+            table.stopping.onStopped(command.session());
         }
     }
 
@@ -162,7 +177,7 @@ final class CommandApplier implements LockCommand.Handler {
     public void onRevokeSession(LockCommand.RevokeSession command) {
         Session session = table.sessions.get(command.session());
         if (session != null && begin(command, true)) {
-            sessionCleanup.end(session, SessionEnd.REVOKED, null, command.reason());
+            sessionCleanup.revoke(session, command.reason(), command.immediately());
         }
     }
 
@@ -177,12 +192,15 @@ final class CommandApplier implements LockCommand.Handler {
     public void onRevokeLock(LockCommand.RevokeLock command) {
         Session session = table.sessions.get(command.session());
         if (session != null && begin(command, session.hasRequest(command.resource(), command.request()))) {
-            revokeLock(session, command.resource(), command.request(), command.reason());
+            revokeLock(session, command);
         }
     }
 
     /** Revokes a lock or refuses a waiter. Does nothing if a deadline has already ended the request. */
-    private void revokeLock(Session session, ResourceName name, long number, String reason) {
+    private void revokeLock(Session session, LockCommand.RevokeLock command) {
+        ResourceName name = command.resource();
+        long number = command.request();
+        String reason = command.reason();
         CreationWait wait = session.creationWaits().get(name);
         Attachment attachment = session.attachments().get(name.resource());
         CompoundRequest compound = session.compound(number);
@@ -194,7 +212,7 @@ final class CommandApplier implements LockCommand.Handler {
             Claim holder = attachment.holders.of(name, number);
             Claim waiter = attachment.waiters.of(name, number);
             if (holder != null) {
-                sessionCleanup.revoke(holder, reason);
+                sessionCleanup.revoke(holder, reason, command.immediately());
                 sessionCleanup.afterRevoking(List.of(holder), attachment.resource, reason);
             } else if (waiter != null) {
                 sessionCleanup.refuse(waiter, Refusal.REVOKED);

@@ -5,6 +5,7 @@ import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
 import io.flomd.table.model.Delivery;
+import io.flomd.table.model.Disconnect;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
@@ -80,6 +81,11 @@ public final class CommandCodec {
     private static final int FORGET_JOB = 43;
     private static final int MAKE_PROMISE_WITH_BOOT = 44;
     private static final int END_PROMISE_OF_BOOT = 45;
+    private static final int STATE_STOP_TIME = 46;
+    private static final int END_STOP_TIME = 47;
+    private static final int CLOSE_SESSION_WITH_CAUSE = 48;
+    private static final int REVOKE_SESSION_IMMEDIATELY = 49;
+    private static final int REVOKE_LOCK_IMMEDIATELY = 50;
 
     private CommandCodec() {}
 
@@ -137,6 +143,11 @@ public final class CommandCodec {
                 new LockCommand.Release(
                         in.readId(), in.readLong(), readTime(in, time), in.readName(), in.readBoolean());
             case CLOSE_SESSION -> new LockCommand.CloseSession(in.readId(), in.readLong(), readTime(in, time));
+            case CLOSE_SESSION_WITH_CAUSE ->
+                new LockCommand.CloseSession(
+                        in.readId(), in.readLong(), readTime(in, time), Disconnect.valueOf(in.readText()));
+            case STATE_STOP_TIME -> new LockCommand.StateStopTime(in.readId(), readTime(in, time), in.readStopTime());
+            case END_STOP_TIME -> new LockCommand.EndStopTime(in.readId(), readTime(in, time));
             case RETIRE_SESSION -> new LockCommand.RetireSession(in.readId(), in.readLong(), readTime(in, time));
             case MAKE_PROMISE ->
                 new LockCommand.MakePromise(in.readId(), readTime(in, time), in.readKey(), in.readLong());
@@ -149,10 +160,16 @@ public final class CommandCodec {
             case RESUME ->
                 new LockCommand.Resume(
                         in.readId(), in.readLong(), readTime(in, time), in.readKey(), in.readLong(), in.readLong());
-            case REVOKE_SESSION -> new LockCommand.RevokeSession(in.readId(), readTime(in, time), in.readText());
-            case REVOKE_LOCK ->
+            case REVOKE_SESSION, REVOKE_SESSION_IMMEDIATELY ->
+                new LockCommand.RevokeSession(in.readId(), readTime(in, time), in.readText(), kind != REVOKE_SESSION);
+            case REVOKE_LOCK, REVOKE_LOCK_IMMEDIATELY ->
                 new LockCommand.RevokeLock(
-                        in.readId(), in.readName(), in.readLong(), readTime(in, time), in.readText());
+                        in.readId(),
+                        in.readName(),
+                        in.readLong(),
+                        readTime(in, time),
+                        in.readText(),
+                        kind != REVOKE_LOCK);
             case END_DEADLOCK ->
                 new LockCommand.EndDeadlock(in.readId(), in.readName(), in.readLong(), readTime(in, time));
             case TELL_JOB ->
@@ -296,7 +313,26 @@ public final class CommandCodec {
 
         @Override
         public void onCloseSession(LockCommand.CloseSession command) {
-            begin(CLOSE_SESSION, command);
+            boolean hasCause = command.how() != Disconnect.BROKEN;
+            begin(hasCause ? CLOSE_SESSION_WITH_CAUSE : CLOSE_SESSION, command);
+            if (hasCause) {
+                out.writeText(command.how().name());
+            }
+        }
+
+        @Override
+        public void onStateStopTime(LockCommand.StateStopTime command) {
+            begin(STATE_STOP_TIME);
+            out.writeId(command.session());
+            out.writeLong(command.nowMicros());
+            out.writeStopTime(command.stopTime());
+        }
+
+        @Override
+        public void onEndStopTime(LockCommand.EndStopTime command) {
+            begin(END_STOP_TIME);
+            out.writeId(command.session());
+            out.writeLong(command.nowMicros());
         }
 
         @Override
@@ -337,7 +373,7 @@ public final class CommandCodec {
 
         @Override
         public void onRevokeSession(LockCommand.RevokeSession command) {
-            begin(REVOKE_SESSION);
+            begin(command.immediately() ? REVOKE_SESSION_IMMEDIATELY : REVOKE_SESSION);
             out.writeId(command.session());
             out.writeLong(command.nowMicros());
             out.writeText(command.reason());
@@ -345,7 +381,7 @@ public final class CommandCodec {
 
         @Override
         public void onRevokeLock(LockCommand.RevokeLock command) {
-            begin(REVOKE_LOCK);
+            begin(command.immediately() ? REVOKE_LOCK_IMMEDIATELY : REVOKE_LOCK);
             out.writeId(command.session());
             out.writeName(command.resource());
             out.writeLong(command.request());

@@ -60,7 +60,7 @@ final class Families {
     }
 
     /**
-     * A child that was released before the end of its keep time.
+     * A child that was released before the end of its keep time, or that is stopping.
      *
      * @param name the name that the client requested. The lock moves to this name when the parent is removed
      */
@@ -100,7 +100,7 @@ final class Families {
                     return true;
                 }
             }
-            return false;
+            return Items.any(kept.values(), child -> child.claim.isStopping());
         }
     }
 
@@ -341,6 +341,16 @@ final class Families {
         return family != null && family.hasRunningChild();
     }
 
+    /** Whether a child of the lock is stopping, or would be if it were revoked. */
+    boolean hasChildWithStopTime(Claim parent) {
+        Family family = byParent.get(parent.token);
+        return family != null
+                && (Items.any(family.kept.values(), child -> child.claim.isStopping())
+                        || Items.any(
+                                family.children.values(),
+                                child -> child.isRunning() && child.request.session.stopTime.micros() > 0));
+    }
+
     /** @throws IllegalStateException if a parent is not held */
     void link(CompoundRequest compound) {
         for (Part part : compound.parts) {
@@ -504,10 +514,13 @@ final class Families {
     /**
      * Prepares the revocation of a lock. Refuses its waiting children.
      *
+     * @param immediately whether stopping locks are revoked too
      * @return the locks of its other children, which the caller must revoke
      */
-    List<Claim> beforeRevoking(Claim holder, String reason) {
-        forgetKept(holder);
+    List<Claim> beforeRevoking(Claim holder, String reason, boolean immediately) {
+        if (immediately || !holder.isStopping()) {
+            forgetKept(holder);
+        }
         Family family = byParent.get(holder.token);
         List<Claim> children = new ArrayList<>();
         if (family == null) {
@@ -520,8 +533,10 @@ final class Families {
             }
         }
         for (KeptChild child : List.copyOf(family.kept.values())) {
-            forgetKept(child.claim);
-            children.add(child.claim);
+            if (immediately || !child.claim.isStopping()) {
+                forgetKept(child.claim);
+                children.add(child.claim);
+            }
         }
         return children;
     }

@@ -101,6 +101,12 @@ final class Lease extends DeadlineQueue.Item {
                     : claim().token != 0;
         }
 
+        /** See {@link Claim#isTakingOver}. */
+        boolean isTakingOver() {
+            Claim claim = subject instanceof CompoundRequest compound ? compound.waiter() : claim();
+            return claim != null && claim.isTakingOver();
+        }
+
         LeaseStatus status() {
             if (subject instanceof CompoundRequest compound && compound.loss != null) {
                 return compound.loss;

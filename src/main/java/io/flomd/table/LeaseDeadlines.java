@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The deadlines of leases, of their requests and of kept locks, in monotonic time. Those of kept locks have their own
- * queue, because they protect no holder and therefore do not wait for clients after an outage.
+ * queue, because they protect no holder and therefore do not wait for clients after an outage. A stopping lock does
+ * protect one.
  */
 final class LeaseDeadlines {
     private final DeadlineQueue<Item> ofClients = new DeadlineQueue<>();
@@ -14,7 +15,8 @@ final class LeaseDeadlines {
 
     /** Sets a deadline. {@link Long#MAX_VALUE} cancels it. */
     void schedule(Item item, long deadlineMicros) {
-        (item instanceof Lease lease && lease.key == null ? ofKeptLocks : ofClients).schedule(item, deadlineMicros);
+        boolean isKeepTime = item instanceof Lease lease && lease.key == null && lease.session.stoppingFor == null;
+        (isKeepTime ? ofKeptLocks : ofClients).schedule(item, deadlineMicros);
     }
 
     long next() {

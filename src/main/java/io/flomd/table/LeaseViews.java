@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,13 @@ record LeaseViews(LockTable table) {
             left.put(lease.session.id, table.leases.remainingMicros(lease));
         }
         return new LockPage(
-                new LockView(table.state.nowMicros, List.of(), List.of()), clients, left, Map.of(), Map.of(), null);
+                new LockView(table.state.nowMicros, List.of(), List.of()),
+                clients,
+                left,
+                Map.of(),
+                Set.of(),
+                Map.of(),
+                null);
     }
 
     /** Implements {@link LockTable#leaseKeys}. */

@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Kept locks.</b> A lock that is released before its keep time has passed stays locked. It moves to an internal
  * session with a lease that has no key and expires at the end of that time, so resources need no special case for it.
- * The same mechanism keeps a released parent locked while its children run ({@link Families}). Code that handles a
- * {@link Lease} must therefore allow for a null key, and must not assume that a claim stays in one session.
+ * The same mechanism keeps a released parent locked while its children run ({@link Families}), and a lost lock while
+ * its holder stops ({@link StoppingLocks}). Code that handles a {@link Lease} must therefore allow for a null key, and
+ * must not assume that a claim stays in one session.
  */
 final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     private static final String RECOVERED = "the cluster was recovered, and may have lost locks of this lease";
@@ -271,6 +272,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
     @Override
     public LockEffect.LeaseReply onRelease(LeaseCommand.Release command) {
         Lease lease = find(command.key());
+        if (isOrWasOpen(lease, command.key())) {
+            table.stopping.onReleased(command.key().session(), command.number());
+        }
         if (lease == null) {
             return views.noLease(command.key(), command.number());
         }
@@ -304,7 +308,15 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (lease != null) {
             end(lease, SessionEnd.CLOSED, null);
         }
+        if (isOrWasOpen(lease, command.key())) {
+            table.stopping.onStopped(command.key().session());
+        }
         return views.noLease(command.key(), 0);
+    }
+
+    /** A client can release its stopping locks even if an operator has ended its lease. */
+    private boolean isOrWasOpen(@Nullable Lease lease, LeaseKey key) {
+        return lease != null || ended.all().containsKey(key);
     }
 
     @Override
@@ -406,9 +418,10 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             return table.promises.expire(promise);
         } else if (due instanceof Lease lease) {
             int work = 1 + lease.session.locks();
-            if (!keepsParent(lease) && !table.promises.prolongs(lease)) {
-                SessionEnd ofClient = lease.connection.isAbandoned() ? SessionEnd.CRASHED : SessionEnd.EXPIRED;
-                end(lease, lease.key == null ? SessionEnd.KEPT_LONG_ENOUGH : ofClient, null);
+            if (lease.key == null) {
+                endKeeping(lease);
+            } else if (!table.promises.prolongs(lease)) {
+                end(lease, lease.connection.isAbandoned() ? SessionEnd.CRASHED : SessionEnd.EXPIRED, null);
             }
             return work;
         }
@@ -424,13 +437,13 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         return compound == null ? 1 : compound.parts.size();
     }
 
-    /**
-     * Whether this is an internal lease that keeps a released parent lock in place for child locks that are still held.
-     * Such a lease is closed when the last child is released.
-     */
-    private boolean keepsParent(Lease lease) {
-        Map.Entry<Long, Lease.Request> only = lease.key == null ? lease.requests.firstEntry() : null;
-        return only != null && table.families.hasRunningChild(only.getValue().claim());
+    /** Frees the lock of an internal lease. A parent lock stays until its last running child is released. */
+    void endKeeping(Lease keeper) {
+        deadlines.schedule(keeper, Long.MAX_VALUE);
+        Map.Entry<Long, Lease.Request> only = keeper.requests.firstEntry();
+        if (only == null || !table.families.hasRunningChild(only.getValue().claim())) {
+            end(keeper, SessionEnd.KEPT_LONG_ENOUGH, null);
+        }
     }
 
     private void expire(Lease.Request request) {
@@ -501,6 +514,15 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
      * @param untilMicros when that lease expires; {@link Long#MAX_VALUE} if it ends with the lock's last running child
      */
     void keep(Claim claim, long untilMicros) {
+        keep(claim, untilMicros, null);
+    }
+
+    /** Like {@link #keep(Claim, long)}, for a lock that has ended without its release. */
+    void keepWhileStopping(Claim claim, StoppingLocks.Origin origin, long stopMicros) {
+        keep(claim, fromNow(stopMicros), origin);
+    }
+
+    private void keep(Claim claim, long untilMicros, StoppingLocks.@Nullable Origin stoppingFor) {
         Resource resource = claim.attachment.resource;
         Session owner = claim.attachment.session;
         Session keeper = table.sessions.open(new SessionId(SessionId.KEPT, claim.token), owner.info);
@@ -513,9 +535,13 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
                 claim.mode,
                 keeper.id,
                 table.context.nowMicros - claim.grantedMicros,
-                leftMicros));
+                leftMicros,
+                stoppingFor != null));
+        if (stoppingFor != null) {
+            table.stopping.add(keeper, stoppingFor);
+        }
         table.families.onKept(claim);
-        claim.notifyEnd(hasEnd ? RequestOutcome.kept(untilMicros) : RequestOutcome.RELEASED);
+        claim.notifyEnd(hasEnd && stoppingFor == null ? RequestOutcome.kept(untilMicros) : RequestOutcome.RELEASED);
         resource.updateSessionUsage(claim, -1);
         claim.attachment.removeHolder(claim);
         table.context.noteIdle(claim.attachment);
@@ -537,7 +563,9 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
         if (request.isHeld() && times.keepMicros() > 0) {
             request.keptUntilMicros = fromNow(times.keepMicros());
         }
-        long micros = request.isHeld() ? times.holdMicros() : times.waitMicros();
+        // A takeover that gave up now would have revoked the locks in vain.
+        long waitMicros = request.isTakingOver() ? 0 : times.waitMicros();
+        long micros = request.isHeld() ? times.holdMicros() : waitMicros;
         deadlines.schedule(request, micros == 0 ? Long.MAX_VALUE : fromNow(micros));
     }
 

@@ -15,6 +15,7 @@ import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockPage;
 import io.flomd.table.model.Obstacle;
 import io.flomd.table.model.SessionId;
+import io.flomd.table.model.StopTime;
 import io.flomd.table.model.TableCounts;
 import io.flomd.table.model.ViewQuery;
 import io.flomd.table.model.WaitStatus;
@@ -91,7 +92,7 @@ public final class LockTable {
      * applied, and it must be the same on all nodes. Every new command or changed effect needs a new level. A cluster
      * switches to that level once all of its nodes support it.
      */
-    public static final int NEWEST_LEVEL = 7;
+    public static final int NEWEST_LEVEL = 8;
 
     /**
      * Level of the tables that were written before table levels existed. Such tables may differ between nodes, so they
@@ -136,6 +137,7 @@ public final class LockTable {
     final CreationWaits creationWaits = new CreationWaits(this);
     final Leases leases = new Leases(this);
     final Promises promises = new Promises(this);
+    final StoppingLocks stopping = new StoppingLocks(this);
     final AcquireHandler acquireHandler = new AcquireHandler(this);
     final SessionCleanup sessionCleanup = new SessionCleanup(this);
     final CompoundRequests compounds = new CompoundRequests(this);
@@ -376,6 +378,17 @@ public final class LockTable {
     /** Returns the commands that end the promises whose clients all ran in this boot of a host. */
     public List<LockCommand.EndPromise> promiseEndsOf(long boot) {
         return promises.endsOf(boot);
+    }
+
+    /** Returns the stop time that the session has stated, which is none if the session is not open. */
+    public StopTime stopTimeOf(SessionId id) {
+        Session session = sessions.get(id);
+        return session == null ? StopTime.NONE : session.stopTime;
+    }
+
+    /** Returns the number of locks that are kept until their former holders have stopped. */
+    public int stoppingLocks() {
+        return stopping.count();
     }
 
     public Absence absence() {

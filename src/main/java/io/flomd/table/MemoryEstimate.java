@@ -81,6 +81,9 @@ public final class MemoryEstimate {
     /** Size of the record of a parent lock, excluding its children. */
     static final long FAMILY = 200;
 
+    /** Size of the record by which a release finds a stopping lock. */
+    static final long STOPPING = 112;
+
     private static final long KEPT_CHILD = 160;
     /** Size of one token in {@link Compound#beside}. */
     private static final long TOKEN = 32;

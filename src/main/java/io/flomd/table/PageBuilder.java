@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -45,6 +47,7 @@ final class PageBuilder {
     private final Map<SessionId, SessionInfo> sessions = new LinkedHashMap<>();
     private final Map<SessionId, Long> leases = new LinkedHashMap<>();
     private final Map<SessionId, Long> absent = new LinkedHashMap<>();
+    private final Set<SessionId> stopping = new LinkedHashSet<>();
     private final Map<RequestView.Id, RequestView> requests = new LinkedHashMap<>();
     private long remaining;
     private boolean full;
@@ -75,6 +78,7 @@ final class PageBuilder {
                 Collections.unmodifiableMap(page.sessions),
                 Collections.unmodifiableMap(page.leases),
                 Collections.unmodifiableMap(page.absent),
+                Collections.unmodifiableSet(page.stopping),
                 Collections.unmodifiableMap(page.requests),
                 isLast ? null : page.position);
     }
@@ -304,6 +308,9 @@ final class PageBuilder {
         sessions.put(added.id, added.info);
         if (added.promise != null && added.isAbsent()) {
             absent.put(added.id, table.promises.remainingMicros(added.promise));
+        }
+        if (added.stoppingFor != null) {
+            stopping.add(added.id);
         }
         if (added.lease != null) {
             leases.put(added.id, table.leases.remainingMicros(added.lease));

@@ -147,6 +147,7 @@ final class Promises {
             table.sessions.remove(id);
             move(resumed, id, SessionEnd.RETIRED);
             resumed.info = fresh.info;
+            resumed.stopTime = fresh.stopTime.micros() > 0 ? fresh.stopTime : resumed.stopTime;
             resumed.lastNumber = fresh.lastNumber;
             // The client may release a name that the session no longer knows.
             resumed.wasDetached = true;

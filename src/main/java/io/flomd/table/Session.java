@@ -7,6 +7,7 @@ import io.flomd.table.collection.ShrinkingMap;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,6 +26,12 @@ final class Session {
     /** Null for the session of a connection. */
     @Nullable
     Lease lease;
+
+    StopTime stopTime = StopTime.NONE;
+
+    /** Null unless this internal session keeps a lock until its former holder has stopped. */
+    StoppingLocks.@Nullable Origin stoppingFor;
+
     /** Number of the last command. */
     long lastNumber;
 
@@ -75,6 +82,17 @@ final class Session {
         Attachment attachment = attachments.get(name.resource());
         return attachment != null
                 && (attachment.holders.of(name, number) != null || attachment.waiters.of(name, number) != null);
+    }
+
+    /** Returns the oldest lock on the first resource on which the session holds one, or null. */
+    @Nullable
+    Claim firstHolder() {
+        for (Attachment attachment : attachments().values()) {
+            if (!attachment.holders.isEmpty()) {
+                return attachment.holders.first();
+            }
+        }
+        return null;
     }
 
     /** Returns the attachments by resource, in order of attachment. The caller must not modify the map. */

@@ -2,14 +2,18 @@ package io.flomd.table;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.Session.CreationWait;
+import io.flomd.table.model.Disconnect;
 import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.Refusal;
 import io.flomd.table.model.SessionEnd;
+import io.flomd.table.model.SessionId;
+import io.flomd.table.model.StopTime;
 import io.flomd.text.BoundedText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Releases and revokes locks, closes sessions, and detaches sessions from resources. */
@@ -57,10 +61,46 @@ final class SessionCleanup {
      * @param reason the operator's reason, or null
      */
     void end(Session session, SessionEnd end, @Nullable ResourceName resource, @Nullable String reason) {
+        end(session, end, resource, reason, true);
+    }
+
+    /** Ends the session of a connection that has closed. */
+    void close(Session session, Disconnect how) {
+        SessionId id = session.id;
+        boolean hasStopped = !session.stopTime.appliesAfter(how);
+        end(session, SessionEnd.CLOSED, null, null, hasStopped);
+        if (hasStopped) {
+            table.stopping.onStopped(id);
+        }
+    }
+
+    /** Ends a session on behalf of an operator. */
+    void revoke(Session session, String reason, boolean immediately) {
+        Claim kept = session.id.isKept() ? session.firstHolder() : null;
+        if (kept != null && !immediately && (kept.isStopping() || table.families.hasChildWithStopTime(kept))) {
+            // The session must stay, because it keeps the lock while somebody stops.
+            revoke(kept, reason, false);
+            afterRevoking(List.of(kept), kept.attachment.resource, reason);
+            return;
+        }
+        end(session, SessionEnd.REVOKED, null, reason, immediately);
+        if (immediately) {
+            table.stopping.onStopped(session.id);
+        }
+    }
+
+    /** @param immediately whether the locks are free at once, regardless of any stop time */
+    private void end(
+            Session session,
+            SessionEnd end,
+            @Nullable ResourceName resource,
+            @Nullable String reason,
+            boolean immediately) {
         if (table.promises.keeps(session, end)) {
             return;
         }
         table.sessions.remove(session.id);
+        table.stopping.remove(session);
 
         if (session.lease != null) {
             table.leases.remove(session.lease);
@@ -72,7 +112,10 @@ final class SessionCleanup {
             }
         }
         if (end == SessionEnd.REVOKED && !table.families.isEmpty()) {
-            steps.run(() -> revokeChildren(session, reason == null ? "" : reason));
+            steps.run(() -> revokeChildren(session, reason == null ? "" : reason, immediately));
+        }
+        if (!immediately) {
+            steps.run(() -> table.stopping.beginAll(session));
         }
         for (CreationWait wait : List.copyOf(session.creationWaits().values())) {
             steps.run(() -> table.creationWaits.cancel(session, wait.request.resource()));
@@ -124,24 +167,26 @@ final class SessionCleanup {
     /**
      * Revokes a lock and its child locks. Does nothing if the lock is no longer held. The caller must then call
      * {@link #afterRevoking}.
+     *
+     * @param immediately whether the locks are free at once, regardless of any stop time
      */
-    void revoke(Claim holder, String reason) {
-        if (holder.attachment.resource.holder(holder.token) == holder) {
-            revokeChildren(holder, reason);
-            revokeAlone(holder, BoundedText.of(reason));
+    void revoke(Claim holder, String reason, boolean immediately) {
+        if (holder.isHeld()) {
+            revokeChildren(holder, reason, immediately);
+            revokeAlone(holder, BoundedText.of(reason), immediately);
         }
     }
 
-    private void revokeChildren(Session session, String reason) {
+    private void revokeChildren(Session session, String reason, boolean immediately) {
         List<Claim> holders = new ArrayList<>();
         session.attachments().values().forEach(attachment -> attachment.holders.forEach(holders::add));
-        holders.forEach(holder -> revokeChildren(holder, reason));
+        holders.forEach(holder -> revokeChildren(holder, reason, immediately));
     }
 
-    private void revokeChildren(Claim parent, String reason) {
+    private void revokeChildren(Claim parent, String reason, boolean immediately) {
         String text = BoundedText.of(reason);
-        List<Claim> children = table.families.beforeRevoking(parent, text);
-        children.forEach(child -> revokeAlone(child, text));
+        List<Claim> children = table.families.beforeRevoking(parent, text, immediately);
+        children.forEach(child -> revokeAlone(child, text, immediately));
         if (!children.isEmpty()) {
             // All children of one parent belong to the same internal resource, so the resource of the first child
             // applies to all of them.
@@ -153,9 +198,13 @@ final class SessionCleanup {
      * Revokes one lock. If it belongs to an incomplete compound request, the client is not notified and the request
      * starts again.
      */
-    private void revokeAlone(Claim holder, String reason) {
+    private void revokeAlone(Claim holder, String reason, boolean immediately) {
+        if (holder.isStopping() && !immediately) {
+            return;
+        }
         Session session = holder.attachment.session;
         CompoundRequest compound = holder.compound();
+        long request = holder.request;
         if (session.promise != null) {
             session.promise.isBroken = true;
         }
@@ -168,24 +217,41 @@ final class SessionCleanup {
             table.context.emit(new LockEffect.OfPart(revoked));
             table.compounds.lose(compound, compound.partOf(holder), LeaseStatus.REVOKED, reason);
         }
-        // The argument true rolls back the value of a transactional sequence. It is ignored for a parent lock that its
-        // client has already committed and that is only kept for its children.
-        remove(holder, true);
+        if (immediately && compound == null && session.lease == null) {
+            // The server closes the connection next, and its other locks must be free at once too.
+            session.stopTime = StopTime.NONE;
+        }
+        if (session.id.isKept() && table.families.hasRunningChild(holder)) {
+            // The keep time ends, but the lock stays until its children have stopped.
+            table.leases.endKeeping(Objects.requireNonNull(session.lease));
+            return;
+        } else if (!immediately && StoppingLocks.wouldStop(holder)) {
+            table.stopping.begin(holder);
+        } else {
+            // The argument true rolls back the value of a transactional sequence. It is ignored for a parent lock that
+            // its client has already committed and that is only kept for its children.
+            remove(holder, true);
+        }
         if (compound == null && session.lease != null) {
-            session.lease.ended.add(holder.request, RequestOutcome.REVOKED);
-            session.noteEndReason(holder.request, reason);
+            session.lease.ended.add(request, RequestOutcome.REVOKED);
+            session.noteEndReason(request, reason);
+        }
+        if (holder.isHeld()) {
+            // The lock has moved to an internal session, so afterRevoking will not find this one.
+            table.defer(() -> endIfUnused(session, reason));
         }
     }
 
     /** Grants waiters after locks were revoked, and closes the internal sessions of any revoked kept locks. */
     void afterRevoking(List<Claim> holders, Resource resource, String reason) {
         serve(resource, holders);
-        for (Claim holder : holders) {
-            boolean hasNoUse = holder.session().isKept()
-                    || (holder.session().isAbsent() && holder.attachment.session.locks() == 0);
-            if (hasNoUse && table.sessions.contains(holder.session())) {
-                end(holder.attachment.session, SessionEnd.REVOKED, null, reason);
-            }
+        holders.forEach(holder -> endIfUnused(holder.attachment.session, reason));
+    }
+
+    private void endIfUnused(Session session, String reason) {
+        boolean hasNoClient = session.id.isKept() || session.id.isAbsent();
+        if (hasNoClient && session.locks() == 0 && table.sessions.contains(session.id)) {
+            end(session, SessionEnd.REVOKED, null, reason);
         }
     }
 

@@ -164,6 +164,8 @@ final class SnapshotLoader {
             }
             case TableSnapshot.PROMISE ->
                 table.promises.add(Promise.read(in, lastSession(in, "promise"), table.state.rules));
+            case TableSnapshot.STOP_TIME -> lastSession(in, "stop time").stopTime = in.readStopTime();
+            case TableSnapshot.STOPPING -> readStopping(in);
             case TableSnapshot.LEASE_ATTACHMENT -> readLeaseAttachment(in);
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
@@ -191,6 +193,8 @@ final class SnapshotLoader {
                     TableSnapshot.LEASE,
                     TableSnapshot.LEASE_ATTACHMENT,
                     TableSnapshot.PROMISE,
+                    TableSnapshot.STOP_TIME,
+                    TableSnapshot.STOPPING,
                     TableSnapshot.END_REASON,
                     TableSnapshot.COMPOUND,
                     TableSnapshot.COMPOUND_TIMES,
@@ -248,6 +252,14 @@ final class SnapshotLoader {
         Lease lease = table.leases.add(session, key, in.readLong(), in.readLong());
         table.leases.schedule(lease, in.readLong());
         lease.ended.read(in);
+    }
+
+    private void readStopping(SnapshotReader in) {
+        Session keeper = lastSession(in, "stopping lock");
+        if (!keeper.id.isKept() || keeper.lease != null || keeper.stoppingFor != null) {
+            throw in.damaged("session " + keeper.id + " cannot have this stopping lock");
+        }
+        table.stopping.add(keeper, new StoppingLocks.Origin(in.readId(), in.readLong(), keeper.id.counter()));
     }
 
     private void readLeaseAttachment(SnapshotReader in) {

@@ -15,6 +15,7 @@ import io.flomd.table.model.Refusal;
 import io.flomd.table.model.RequestPart;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import io.flomd.table.timestamp.TableZone;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -134,6 +135,10 @@ public final class SnapshotReader {
 
     LeaseKey readKey() {
         return new LeaseKey(readLong(), readLong());
+    }
+
+    StopTime readStopTime() {
+        return new StopTime(readLong(), readBoolean());
     }
 
     LockTimes readTimes() {

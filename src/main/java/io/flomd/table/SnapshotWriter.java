@@ -12,6 +12,7 @@ import io.flomd.table.model.Parent;
 import io.flomd.table.model.RequestPart;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import io.flomd.table.timestamp.TableZone;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -95,6 +96,11 @@ public final class SnapshotWriter {
     void writeKey(LeaseKey key) {
         writeLong(key.high());
         writeLong(key.low());
+    }
+
+    void writeStopTime(StopTime time) {
+        writeLong(time.micros());
+        writeBoolean(time.outlivesProcess());
     }
 
     void writeTimes(LockTimes times) {

@@ -168,4 +168,11 @@ public record TableRules(int level) {
     boolean promisesRecordBoots() {
         return level >= 7;
     }
+
+    // The rules of table level 8.
+
+    /** Whether a client can state its time to stop. See {@link StoppingLocks}. */
+    public boolean hasStopTimes() {
+        return level >= 8;
+    }
 }

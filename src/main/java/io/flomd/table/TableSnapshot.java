@@ -84,6 +84,10 @@ final class TableSnapshot implements Iterator<byte[]> {
 
     /** Record with the run for which the preceding lease waits. From table level 6 on. */
     static final int JOB_WAITER = 28;
+    /** The stop time of the preceding session. From table level 8 on. */
+    static final int STOP_TIME = 29;
+    /** The origin of the stopping lock of the preceding session. It precedes the lease. From table level 8 on. */
+    static final int STOPPING = 30;
 
     /** Target size of a segment in bytes. A segment ends after the record that brings it to this size or beyond. */
     private static final int SEGMENT_BYTES = 64 * 1024;
@@ -256,6 +260,15 @@ final class TableSnapshot implements Iterator<byte[]> {
         out.writeBoolean(session.wasDetached);
         if (table.sessions.isLost(session.id)) {
             out.writeByte(LOST);
+        }
+        if (session.stopTime.micros() > 0) {
+            out.writeByte(STOP_TIME);
+            out.writeStopTime(session.stopTime);
+        }
+        if (session.stoppingFor != null) {
+            out.writeByte(STOPPING);
+            out.writeId(session.stoppingFor.session());
+            out.writeLong(session.stoppingFor.request());
         }
         if (session.lease != null) {
             writeLease(session.lease);

@@ -33,6 +33,7 @@ public sealed interface FlomMessage {
      * @param options null if there are none. The quantity of a set is ignored unless options are present
      * @param from the local address and port of the client's socket, with which the client asks for the session timeout
      *     and promises heartbeats; null if missing
+     * @param stop null if the client does not state its stop time
      */
     record LockRequest(
             @Nullable String peerId,
@@ -49,7 +50,8 @@ public sealed interface FlomMessage {
             @Nullable String task,
             @Nullable OptionAttributes options,
             @Nullable String from,
-            @Nullable PromiseAttributes promise)
+            @Nullable PromiseAttributes promise,
+            @Nullable StopAttributes stop)
             implements FlomMessage {
         public LockRequest {
             traceparent = Traceparent.orNull(traceparent);
@@ -87,6 +89,7 @@ public sealed interface FlomMessage {
                     task,
                     options,
                     from,
+                    null,
                     null);
         }
 
@@ -119,6 +122,7 @@ public sealed interface FlomMessage {
                     lease,
                     task,
                     options,
+                    null,
                     null,
                     null);
         }
@@ -166,7 +170,8 @@ public sealed interface FlomMessage {
                     task,
                     options,
                     address,
-                    promise);
+                    promise,
+                    stop);
         }
 
         /** Returns a copy that accepts the promises of a stopping server. */
@@ -186,6 +191,28 @@ public sealed interface FlomMessage {
                     task,
                     options,
                     from,
+                    attributes,
+                    stop);
+        }
+
+        /** Returns a copy that states this stop time, or none if it is null. */
+        public LockRequest stating(@Nullable StopAttributes attributes) {
+            return new LockRequest(
+                    peerId,
+                    name,
+                    mode,
+                    mayWait,
+                    quantity,
+                    mayCreate,
+                    lifespanMillis,
+                    tokenWanted,
+                    process,
+                    traceparent,
+                    lease,
+                    task,
+                    options,
+                    from,
+                    promise,
                     attributes);
         }
     }

@@ -67,6 +67,8 @@ enum MarkupName {
     PROMISE,
     RESUME,
     BOOT,
+    STOP,
+    OUTLIVES,
     BACKGROUND,
     UNKNOWN;
 

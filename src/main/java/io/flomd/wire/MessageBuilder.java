@@ -10,6 +10,7 @@ import static io.flomd.wire.MarkupName.*;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,7 +222,26 @@ final class MessageBuilder {
                 values.containsKey(MarkupName.PROMISE)
                         ? new PromiseAttributes(
                                 exact(MarkupName.PROMISE), text(MarkupName.RESUME), exact(MarkupName.BOOT))
-                        : null);
+                        : null,
+                stop());
+    }
+
+    private @Nullable StopAttributes stop() throws MalformedMessageException {
+        if (!values.containsKey(MarkupName.STOP)) {
+            return null;
+        }
+        long millis = exact(MarkupName.STOP);
+        if (millis < 0) {
+            throw new MalformedMessageException(
+                    MalformedMessageException.Reason.BAD_NUMBER,
+                    "stop is " + quoted(MarkupName.STOP) + "; expected 0 or more milliseconds");
+        }
+        return new StopAttributes(millis, int32(MarkupName.OUTLIVES) != 0);
+    }
+
+    private String quoted(MarkupName name) {
+        AttributeValue value = Objects.requireNonNull(values.get(name));
+        return Bytes.quote(value.bytes(), value.from(), value.to());
     }
 
     /** Returns the lease attributes, or null if the request has neither a lease secret nor a request number. */

@@ -186,6 +186,11 @@ public final class MessageWriter {
             putUnlessNull(sink, MarkupName.RESUME.attribute, promise.resume());
             putUnlessZero(sink, MarkupName.BOOT.attribute, promise.boot());
         }
+        StopAttributes stop = request.stop();
+        if (stop != null) {
+            putUnlessNull(sink, MarkupName.STOP.attribute, Long.toString(stop.millis()));
+            putUnlessZero(sink, MarkupName.OUTLIVES.attribute, stop.outlivesProcess() ? 1 : 0);
+        }
         putUnlessNull(
                 sink,
                 MarkupName.ATTACH.attribute,

@@ -9,6 +9,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Delivery;
+import io.flomd.table.model.Disconnect;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
@@ -16,6 +17,7 @@ import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.Parent;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import io.flomd.table.timestamp.TableZone;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.LeaseTraces;
@@ -72,6 +74,11 @@ class CommandCodecTest {
                 new LockCommand.Acquire(ID, 2, 8, Wish.of("a PR").downgrading().request()),
                 new LockCommand.Release(ID, 3, 9, NAME, true),
                 new LockCommand.CloseSession(ID, 4, 10),
+                new LockCommand.CloseSession(ID, 4, 10, Disconnect.PROCESS_ENDED),
+                new LockCommand.StateStopTime(ID, 10, new StopTime(StopTime.MAX_MICROS, true)),
+                new LockCommand.EndStopTime(ID, 10),
+                new LockCommand.RevokeSession(ID, 11, "it is dead", true),
+                new LockCommand.RevokeLock(ID, NAME, 2, 11, "it is dead", true),
                 new LockCommand.RetireSession(ID, 5, 10),
                 new LockCommand.RevokeSession(ID, 11, ""),
                 new LockCommand.RevokeLock(ID, NAME, 3, 12, "why not"),

@@ -33,6 +33,7 @@ final class EffectText {
                 .replaceFirst("^LeaseReply", "Stands")
                 .replaceFirst(", status=", ", standing=")
                 .replace(", parts=[]", "")
+                .replace(", isStopping=false", "")
                 .replaceFirst(", isProvisional=\\w+", "")
                 .replaceFirst(", options=AcquireOptions\\[[^]]*]", "");
     }

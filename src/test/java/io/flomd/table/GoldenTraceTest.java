@@ -12,6 +12,7 @@ import io.flomd.table.model.LockEffect;
 import io.flomd.testing.CompoundTraces;
 import io.flomd.testing.GoldenFiles;
 import io.flomd.testing.LeaseTraces;
+import io.flomd.testing.StopTraces;
 import io.flomd.testing.Trace;
 import io.flomd.testing.Traces;
 import java.io.IOException;
@@ -167,6 +168,7 @@ class GoldenTraceTest {
         }
         Trace trace = LeaseTraces.withCrashes(
                 index % 8 == 2 ? LeaseTraces.withRecoveries(random) : CompoundTraces.withDeadlocks(random), random);
+        trace = level >= 8 ? StopTraces.withStopTimes(trace, random) : trace;
         return commandsOf(level >= 6 ? LeaseTraces.withDeliveries(trace, random) : trace);
     }
 

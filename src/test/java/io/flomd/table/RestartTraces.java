@@ -12,6 +12,7 @@ import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
+import io.flomd.testing.StopTraces;
 import io.flomd.testing.Wish;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,6 +95,10 @@ final class RestartTraces {
             resume(promise.key, promise);
         } else if (session.id.isAbsent()) {
             passTime();
+        } else if (table.rules().hasStopTimes() && session.stopTime.micros() == 0 && oneIn(2)) {
+            add(new LockCommand.StateStopTime(session.id, nowMicros, StopTraces.stopTime(random)));
+        } else if (table.stoppingLocks() > 0 && oneIn(6)) {
+            add(new LockCommand.EndStopTime(anyOf(stoppingClients()), nowMicros));
         } else if (hasLevel6() && oneIn(4)) {
             LeaseKey secret = key == null || oneIn(10) ? new LeaseKey(random.nextInt(12), 2) : key;
             add(new LockCommand.MakePromise(
@@ -240,7 +245,15 @@ final class RestartTraces {
         return (1 + random.nextInt(max)) * SECOND;
     }
 
-    private void add(LockCommand command) {
+    private List<SessionId> stoppingClients() {
+        return table.sessions.all().stream()
+                .filter(session -> session.stoppingFor != null)
+                .map(session -> session.stoppingFor.session())
+                .toList();
+    }
+
+    private void add(LockCommand step) {
+        LockCommand command = table.rules().hasStopTimes() ? StopTraces.varied(step, random) : step;
         commands.add(command);
         table.apply(command);
     }

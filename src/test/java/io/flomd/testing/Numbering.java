@@ -34,12 +34,17 @@ final class Numbering {
             return new LockCommand.Release(
                     release.session(), number(release), release.nowMicros(), release.resource(), release.rollback());
         } else if (step instanceof LockCommand.CloseSession close) {
-            return new LockCommand.CloseSession(close.session(), number(close), close.nowMicros());
+            return new LockCommand.CloseSession(close.session(), number(close), close.nowMicros(), close.how());
         } else if (step instanceof LockCommand.RetireSession retire) {
             return new LockCommand.RetireSession(retire.session(), number(retire), retire.nowMicros());
         } else if (step instanceof LockCommand.RevokeLock revoke) {
             return new LockCommand.RevokeLock(
-                    revoke.session(), revoke.resource(), request(revoke), revoke.nowMicros(), revoke.reason());
+                    revoke.session(),
+                    revoke.resource(),
+                    request(revoke),
+                    revoke.nowMicros(),
+                    revoke.reason(),
+                    revoke.immediately());
         }
         return step;
     }

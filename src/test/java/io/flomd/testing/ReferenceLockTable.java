@@ -219,6 +219,16 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     }
 
     @Override
+    public void onStateStopTime(LockCommand.StateStopTime command) {
+        throw new UnsupportedOperationException("StopTimePropertiesTest has its own model of stop times");
+    }
+
+    @Override
+    public void onEndStopTime(LockCommand.EndStopTime command) {
+        throw new UnsupportedOperationException("StopTimePropertiesTest has its own model of stop times");
+    }
+
+    @Override
     public void onMakePromise(LockCommand.MakePromise command) {
         throw new UnsupportedOperationException("PromisesTest has its own model of promises");
     }

@@ -101,7 +101,8 @@ record ReferenceRequest(
                     request.mode(),
                     keeper,
                     nowMicros - sinceMicros,
-                    leftMicros);
+                    leftMicros,
+                    false);
         }
 
         /**

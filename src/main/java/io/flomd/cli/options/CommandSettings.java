@@ -6,6 +6,7 @@ import io.flomd.cli.terminal.Output;
 import io.flomd.cli.terminal.SignalTable;
 import io.flomd.cli.terminal.Termination;
 import io.flomd.cli.terminal.Termination.KillMode;
+import io.flomd.client.ClientSettings;
 import io.flomd.client.ClientTls;
 import io.flomd.client.ClientToken;
 import io.flomd.client.OncePer;
@@ -18,6 +19,7 @@ import io.flomd.resource.UserInputName;
 import io.flomd.text.EscapedText;
 import io.flomd.tls.TlsFiles;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -227,6 +229,21 @@ public final class CommandSettings {
 
     public Termination termination() {
         return new Termination(killMode, killAfterMillis);
+    }
+
+    /** Returns the time from the loss of the lock to KILL, or zero if the command is not terminated. */
+    public Duration stopTime() {
+        long millis = Math.min(Math.max(1, killAfterMillis), ClientSettings.MAX_STOP_TIME.toMillis());
+        return terminatesOnLoss() ? Duration.ofMillis(millis) : Duration.ZERO;
+    }
+
+    /**
+     * Returns how the command is terminated if flom is killed. At least half of a lease is left then, because the next
+     * renewal is due after a third.
+     */
+    public Termination terminationByWatcher() {
+        long limitMillis = leaseMillis == 0 ? stopTime().toMillis() : leaseMillis / 2;
+        return new Termination(killMode, (int) Math.min(killAfterMillis, limitMillis));
     }
 
     public int status(ExitCase exitCase) {

@@ -3,6 +3,7 @@ package io.flomd.cli.process;
 import io.flomd.cli.options.NamedLocks;
 import io.flomd.cli.options.SettingsReader;
 import io.flomd.cli.terminal.StandardStreams;
+import io.flomd.cli.terminal.Termination;
 import io.flomd.client.HeldLock;
 import java.io.File;
 import java.io.IOException;
@@ -108,9 +109,9 @@ public record ChildCommand(List<String> words, @Nullable String element, Map<Str
      * @param wordsBefore the number of flom's own arguments that precede the command
      * @throws IOException if the command cannot be executed
      */
-    public StartedCommand start(Launcher launcher, int wordsBefore, ProcessTree tree, boolean terminatesOnLoss)
+    public StartedCommand start(Launcher launcher, int wordsBefore, ProcessTree tree, @Nullable Termination ifKilled)
             throws IOException, InterruptedException {
-        launcher.start(wordsBefore, element, variables, tree, terminatesOnLoss);
+        launcher.start(wordsBefore, element, variables, tree, ifKilled);
         return launcher;
     }
 

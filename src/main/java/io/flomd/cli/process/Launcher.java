@@ -1,6 +1,7 @@
 package io.flomd.cli.process;
 
 import io.flomd.cli.terminal.ExitStatus;
+import io.flomd.cli.terminal.Termination;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
@@ -179,7 +180,7 @@ public final class Launcher implements Runnable, StartedCommand {
      * @param wordsBefore the number of flom's own arguments that precede the command
      * @param element an argument to append, or null
      * @param newTree the command's processes
-     * @param terminates whether those processes are terminated if the script or this JVM is killed
+     * @param ifKilled how those processes are terminated if this JVM is killed. With null, they also survive the script
      * @throws IOException if the command cannot be executed
      */
     void start(
@@ -187,7 +188,7 @@ public final class Launcher implements Runnable, StartedCommand {
             @Nullable String element,
             Map<String, String> variables,
             ProcessTree newTree,
-            boolean terminates)
+            @Nullable Termination ifKilled)
             throws InterruptedException, IOException {
         send("shift " + wordsBefore, StandardCharsets.US_ASCII);
         if (element != null) {
@@ -200,12 +201,12 @@ public final class Launcher implements Runnable, StartedCommand {
         for (String difference : LauncherEnvironment.differences(script)) {
             send(difference, StandardCharsets.ISO_8859_1);
         }
-        if (terminates) {
-            send("watch " + newTree.termination().encode(), StandardCharsets.US_ASCII);
+        if (ifKilled != null) {
+            send("watch " + ifKilled.encode(), StandardCharsets.US_ASCII);
         }
         synchronized (this) {
             tree = newTree;
-            terminatesOnLoss = terminates;
+            terminatesOnLoss = ifKilled != null;
         }
         send("run", StandardCharsets.US_ASCII);
         synchronized (this) {

@@ -87,10 +87,6 @@ public final class ProcessTree {
         this.termination = termination;
     }
 
-    Termination termination() {
-        return termination;
-    }
-
     synchronized void add(ProcessHandle process) {
         root = process;
         members.add(process);

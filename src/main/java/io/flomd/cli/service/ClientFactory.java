@@ -8,6 +8,7 @@ import io.flomd.client.ClientObserver;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.DiscoverySettings;
 import io.flomd.client.FlomClient;
+import io.flomd.client.JobLocks;
 import io.flomd.client.Keepalive;
 import io.flomd.client.ServerAddress;
 import io.flomd.resource.TaskName;
@@ -57,7 +58,8 @@ public record ClientFactory(CommandSettings settings, CommandContext context, lo
     public ClientSettings clientSettings(@Nullable String program) {
         String traceparent = context.environment().get("TRACEPARENT");
         ServerAddress server = server();
-        return ClientSettings.builder(server)
+        return JobLocks.forChildProcesses(ClientSettings.builder(server))
+                .stopTime(settings.stopTime())
                 .serviceName(server instanceof ServerAddress.Multicast ? settings.serviceName : null)
                 .networkInterface(settings.networkInterface)
                 .discovery(discovery(settings))

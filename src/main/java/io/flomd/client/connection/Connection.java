@@ -348,6 +348,7 @@ public final class Connection {
     void release(Consumer<ConnectionEnd> holder, FlomMessage.Unlock unlock) {
         synchronized (this) {
             endListeners.remove(holder);
+            session.onReleased();
         }
         try {
             send(unlock);
@@ -414,6 +415,7 @@ public final class Connection {
     synchronized void enableHeartbeats(Resumptions resumptions) {
         resumer = resumptions;
         session.enableHeartbeats();
+        session.stateStopTime(Internals.statedStopTime(resumptions.settings));
     }
 
     /** See {@link ConnectionSession#announcing}. */
@@ -688,11 +690,16 @@ public final class Connection {
 
     private void closeSocket(boolean onlyOutput) {
         boolean resets;
+        FlomMessage farewell;
         synchronized (this) {
             if (isResuming || !session.mayCloseSocket()) {
                 return;
             }
             resets = isAttached;
+            farewell = session.takeFarewell();
+        }
+        if (farewell != null) {
+            sendBeforeClose(farewell);
         }
         if (resets) {
             transport.abort();
@@ -700,6 +707,19 @@ public final class Connection {
             shutdownOutput();
         } else {
             transport.close();
+        }
+    }
+
+    /** Gives up if another thread is writing, because only the close might free that thread. */
+    private void sendBeforeClose(FlomMessage message) {
+        if (sending.tryLock()) {
+            try {
+                transport.write(MessageWriter.encode(message));
+            } catch (IOException alreadyGone) {
+                // The stop time then passes at the server.
+            } finally {
+                sending.unlock();
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.LeaseReplyAttributes;
 import io.flomd.wire.PromiseAttributes;
 import io.flomd.wire.ReturnCode;
+import io.flomd.wire.StopAttributes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * OPEN       silence, without locks              ENDED      fail the requests, and reset the socket
  * OPEN       silence, with locks                 LINGERING  lose the locks; keep the socket until the timeout,
  *                                                           because its end would free them while holders stop
+ * OPEN       a revocation, with locks            LINGERING  lose the locks; keep the socket for the farewell
  * OPEN       a stopping server promises          SUSPENDED  fail the requests, and look for a server
  * OPEN       it has resumed another session      CARRIED    give its socket to that session
  * SUSPENDED  a release or a downgrade            SUSPENDED  remember it
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * SUSPENDED  a server refuses it                 ENDED      lose the locks
  * SUSPENDED  the promise runs out, with locks    GIVEN_UP   lose the locks, and stop looking for a server
  * SUSPENDED  the same without locks, or close    RELEASING  go on looking for a server, without a limit
- * LINGERING  the last lock is released           ENDED      reset the socket
+ * LINGERING  the last lock is released           ENDED      say farewell, and close the socket
  * GIVEN_UP   the last lock is released           RELEASING  look for a server, without a limit
  * RELEASING  a server resumes it                 CLOSING    repeat the releases, and close the socket
  * RELEASING  a server refuses it                 ENDED
@@ -56,6 +58,9 @@ final class ConnectionSession {
     /** A request for an invalid name, which flomd refuses without side effects. */
     static final FlomMessage.LockRequest HEARTBEAT =
             new FlomMessage.LockRequest(null, LeaseRpc.NO_NAME, 0, false, 1, false, 0, false);
+
+    /** Tells a server that no work needs the stop time any more. Other servers take it for a heartbeat. */
+    private static final FlomMessage.LockRequest FAREWELL = HEARTBEAT.stating(StopAttributes.STOPPED);
 
     private enum State {
         OPEN,
@@ -87,6 +92,10 @@ final class ConnectionSession {
 
     private boolean sendsHeartbeats;
     private boolean hasAskedForTimeout;
+    private @Nullable StopAttributes stopTime;
+
+    /** The number of lock requests that were neither refused nor released, and whose locks a server might keep. */
+    private int unreleased;
     /** The server asks with its session timeout. A Unix socket gets no such notice, but is always local. */
     private boolean isBootWanted;
 
@@ -117,16 +126,21 @@ final class ConnectionSession {
         sendsHeartbeats = true;
     }
 
+    /** Sets the stop time that {@link #announcing} states. */
+    void stateStopTime(@Nullable StopAttributes time) {
+        stopTime = time;
+    }
+
     /**
-     * Makes the first request that has room for it ask for the session timeout, and accept promises. The server might
-     * be the original one, which exits on a long message.
+     * Makes the first request that has room for it ask for the session timeout, state the stop time, and accept
+     * promises. The server might be the original one, which exits on a long message.
      */
     FlomMessage.LockRequest announcing(FlomMessage.LockRequest message) {
         if (!sendsHeartbeats || hasAskedForTimeout) {
             return message;
         }
         String address = endpoints.localAddress;
-        FlomMessage.LockRequest asking = address == null ? message : message.sentFrom(address);
+        FlomMessage.LockRequest asking = (address == null ? message : message.sentFrom(address)).stating(stopTime);
         asking = asking.promise() == null ? asking.promising(PromiseAttributes.ACCEPTS) : asking;
         if (message.promise() == null && !Acquisition.fits(asking)) {
             return message;
@@ -146,6 +160,7 @@ final class ConnectionSession {
         if (request != null && promise == null) {
             request.confirms = changesSoFar;
             pending.add(request, nowNanos);
+            unreleased += request.isProbe ? 0 : 1;
         }
         return promise == null;
     }
@@ -154,6 +169,24 @@ final class ConnectionSession {
     @Nullable
     ConnectionEnd whyUnusable() {
         return promise == null ? end : ConnectionEnd.draining(endpoints.server);
+    }
+
+    /** Records that the application has released a lock that it had not lost. */
+    void onReleased() {
+        unreleased--;
+    }
+
+    /**
+     * Returns the message to send before the socket is closed, or null. Without it, the server would keep a lost lock,
+     * or one that it has just granted to a withdrawn request, for the stop time.
+     */
+    @Nullable
+    FlomMessage takeFarewell() {
+        if (stopTime == null || !isFlomd || unreleased <= 0 || !holders.isEmpty()) {
+            return null;
+        }
+        unreleased = 0;
+        return FAREWELL;
     }
 
     /** Records that the application has received a lock. */
@@ -237,6 +270,7 @@ final class ConnectionSession {
             }
         }
         if (request != null && request.onAnswer(answer)) {
+            unreleased -= !request.isProbe && request.state() == ConnectionRequest.State.REFUSED ? 1 : 0;
             return new ConnectionEffect.Answered(request, answer);
         }
         pending.onUnsolicited(endpoints.server);
@@ -256,11 +290,14 @@ final class ConnectionSession {
         } else if (latest != null && latest.partLost != null) {
             return new ConnectionEffect.PartLost(latest, notice);
         } else if (detectedEnd == null) {
-            // The server closes the connection next, and this notice is the reason.
+            // The server has ended the session. It may leave the connection open while the holders stop.
             detectedEnd = new ConnectionEnd(
                     Kind.CLOSED_BY_SERVER,
                     endpoints.isTls ? ReturnCode.SSL_READ_ERROR : ReturnCode.RECV_ERROR,
                     Losses.ofConnection(endpoints.server, news, notice.name()));
+            return state == State.OPEN
+                    ? finish(holders.isEmpty() ? State.ENDED : State.LINGERING, detectedEnd, false)
+                    : null;
         }
         return null;
     }

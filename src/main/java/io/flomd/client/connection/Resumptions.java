@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Resumptions {
-    private final ClientSettings settings;
+    final ClientSettings settings;
     /** These calls are not the client's own, because they continue while it closes. */
     private final ServerCalls calls;
 

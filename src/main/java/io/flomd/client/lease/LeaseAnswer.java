@@ -17,16 +17,16 @@ enum LeaseAnswer {
     /** The server is shutting down, and another server may accept the request. */
     RETIRED,
     /**
-     * A granted compound request has lost one of its locks, or its parent lock. The server keeps the remaining locks
-     * until the client releases them.
+     * A granted request has lost a lock, or its parent lock. The server keeps that lock for the stop time, and any
+     * other locks of the request for good, unless the client releases them.
      */
     PART_LOST,
     /** Like {@link #PART_LOST}, but the return code shows that the request had not been granted yet. */
     PART_REFUSED,
-    /** The request was refused, released or revoked, or has expired. Unknown states are treated the same way. */
+    /** The request was refused or released, or has expired. Unknown states are treated the same way. */
     ENDED;
 
-    static LeaseAnswer of(LockAnswer answer, LeaseReplyAttributes attributes, boolean isCompound) {
+    static LeaseAnswer of(LockAnswer answer, LeaseReplyAttributes attributes) {
         return switch (attributes.state()) {
             case "held" -> HELD;
             case "waiting" -> WAITING;
@@ -34,7 +34,7 @@ enum LeaseAnswer {
             case LeaseReplyAttributes.BAD_VALUE -> BAD_VALUE;
             case LeaseReplyAttributes.RETIRED -> RETIRED;
             case LeaseReplyAttributes.REVOKED, LeaseReplyAttributes.PARENT_ENDED ->
-                !isCompound ? ENDED : answer.rc() == ReturnCode.LOCK_BUSY.code() ? PART_REFUSED : PART_LOST;
+                answer.rc() == ReturnCode.LOCK_BUSY.code() ? PART_REFUSED : PART_LOST;
             default -> ENDED;
         };
     }

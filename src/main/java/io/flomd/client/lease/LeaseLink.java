@@ -1,11 +1,13 @@
 package io.flomd.client.lease;
 
 import io.flomd.client.ClientSettings;
+import io.flomd.client.Internals;
 import io.flomd.client.connection.LeaseRpc;
 import io.flomd.client.failover.Home;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.LeaseRequestAttributes;
 import io.flomd.wire.PromiseAttributes;
+import io.flomd.wire.StopAttributes;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,15 @@ abstract class LeaseLink {
                     ? LeaseRequestAttributes.ofLease(secret, ttlMillis)
                     : LeaseRequestAttributes.ofAttached(secret, ttlMillis, attachment + "@" + address);
             FlomMessage.LockRequest message = LeaseRpc.message(settings, attributes, process);
-            return purpose == Purpose.REVOKE ? message : message.promising(new PromiseAttributes(givenUp, null));
+            if (purpose == Purpose.REVOKE) {
+                return message;
+            }
+            message = message.promising(new PromiseAttributes(givenUp, null));
+            if (purpose != Purpose.FINISH) {
+                return message.stating(Internals.statedStopTime(settings));
+            }
+            // Nobody tells the work of a loss once the lease has outlived its client.
+            return ttlMillis != null && ttlMillis > 0 ? message.stating(StopAttributes.STOPPED) : message;
         }
     }
 

@@ -174,7 +174,7 @@ public final class LeaseLockHandle implements LockHandle {
     @Override
     public void onWorkEnded() {
         driver.run(now -> {
-            state.hasWorkEnded = true;
+            state.release(true);
             driver.session.onChanged(state, now);
         });
     }

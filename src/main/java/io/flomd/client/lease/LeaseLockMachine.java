@@ -40,7 +40,7 @@ final class LeaseLockMachine {
          */
         ACCEPTING,
         HELD,
-        /** A compound request has lost one of its locks. The server keeps the others until the holder releases them. */
+        /** The request has lost a lock. The server waits for the release, which says that the holder has stopped. */
         LOST,
         /**
          * The application has released the lock, but the client delays the release message until a server has confirmed
@@ -196,7 +196,7 @@ final class LeaseLockMachine {
      */
     Set<Effect> onAnswer(LockAnswer received, LeaseReplyAttributes attributes) {
         Message asked = received.step() == LockAnswer.FIRST ? unanswered.poll() : null;
-        LeaseAnswer kind = LeaseAnswer.of(received, attributes, Internals.isCompound(request));
+        LeaseAnswer kind = LeaseAnswer.of(received, attributes);
         Set<Effect> effects = EnumSet.noneOf(Effect.class);
         State before = state;
         isReleaseConfirmed |= asked != null && asked.verb == Verb.RELEASE && received.rc() == ReturnCode.OK.code();

@@ -355,6 +355,10 @@ public final class LeaseSession implements LeaseLinks.Owner {
         } else if (reply.state().equals(LeaseReplyAttributes.PROMISED) && links.contains(link)) {
             validity.onPromise(reply.promise(), reply.leftMillis(), nowNanos);
         } else if (link == links.current() && reply.request() == 0) {
+            if (requests.hasHolders()) {
+                // The server keeps the locks of a revoked lease until it hears that their holders have stopped.
+                abandoned.add(secret, requests.granted(), nowNanos);
+            }
             onEndedByServer(link, "has terminated the lease", nowNanos);
         } else if (link == links.current()) {
             requests.onAnswer(answer, reply, nowNanos);

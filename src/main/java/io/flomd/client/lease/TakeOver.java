@@ -14,6 +14,7 @@ import io.flomd.text.EscapedText;
 import io.flomd.text.TokenText;
 import io.flomd.wire.ReturnCode;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,8 @@ public record TakeOver(
                 + "&mode=" + request.mode()
                 + "&reason=" + HttpCall.encode(String.valueOf(request.reason()))
                 + (group == null ? "" : "&group=" + HttpCall.encode(group))
+                // The grant arrives on the connection of the lease, once the former holders have stopped.
+                + "&poll=0s"
                 + time("hold", request.holdMillis())
                 + time("keep", request.keepMillis())
                 + time("lifespan", request.lifespanMillis());
@@ -109,7 +112,7 @@ public record TakeOver(
                     .header("Authorization", token == null ? null : "Bearer " + token)
                     .form(form)
                     .send();
-            if (!response.isOk()) {
+            if (!response.isOk() && response.status() != HttpURLConnection.HTTP_ACCEPTED) {
                 throw new FlomException(
                         ReturnCode.INVALID_OPTION,
                         url + " answered with HTTP status " + response.status() + ": "

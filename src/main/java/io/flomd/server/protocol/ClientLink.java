@@ -65,6 +65,11 @@ public interface ClientLink {
         return null;
     }
 
+    /** Whether the connection is known to pass no proxy, so that only the client's host can close its side. */
+    default boolean isDirect() {
+        return false;
+    }
+
     /** Runs the action if the connection comes directly from this address, and ends as it does when a process dies. */
     default void watchProcess(String clientAddress, Runnable onGone) {}
 }

@@ -306,6 +306,7 @@ final class ClientRequests {
             leases().onLock(request, request.lease());
             return;
         }
+        conversation.stopTime.onRequest(request);
         if (request.promise() != null && promise().onRequest(request.promise(), isFirst)) {
             return;
         }

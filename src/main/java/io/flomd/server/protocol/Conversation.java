@@ -10,6 +10,7 @@ import io.flomd.engine.LockSession;
 import io.flomd.engine.Validity;
 import io.flomd.server.protocol.ClientLink.CloseMode;
 import io.flomd.server.protocol.ServerListener.Violation;
+import io.flomd.table.model.Disconnect;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockEffect.SessionEffect;
 import io.flomd.table.model.LockEffect.SessionEnded;
@@ -68,7 +69,10 @@ public final class Conversation {
     private final MessageReader reader;
     private final ClientRequests requests;
     private final EffectAnswers answers;
+    final ConnectionStopTime stopTime;
+
     private State state = NEW;
+    private Disconnect disconnect = Disconnect.BROKEN;
     private CloseMode closeMode = CloseMode.CLOSE;
     private boolean sessionEnded;
     /** Whether the client has closed its side of the connection. */
@@ -92,6 +96,7 @@ public final class Conversation {
         this.inbox = inbox;
         this.session = session;
         this.reader = new MessageReader(context.maxMessageBytes());
+        this.stopTime = new ConnectionStopTime(context.engine(), session);
         this.requests = new ClientRequests(this, context, identity, link, session);
         this.answers = new EffectAnswers(this, requests, encoder, context.listener());
     }
@@ -102,7 +107,7 @@ public final class Conversation {
             // Without an alert, the client could not tell its wrong settings from a server that is restarting.
             send(TLS_ALERT);
         }
-        if (state != ENDING) {
+        if (state != ENDING || stopTime.awaitsFarewell()) {
             reader.feed(bytes, offset, length);
         }
         proceed();
@@ -114,7 +119,7 @@ public final class Conversation {
      * sequence value would be rolled back and issued again.
      */
     public void onInputEnd() {
-        inputEnded = true;
+        noteInputEnd();
         if (state == ENDING || !reader.hasNext()) {
             endSession();
         }
@@ -123,9 +128,28 @@ public final class Conversation {
 
     /** Called when the connection is closed or lost. */
     public void onConnectionClosed() {
-        inputEnded = true;
+        noteInputEnd();
         endSession();
         proceed();
+    }
+
+    /** Called before the transport closes a connection whose client has been silent for its whole session timeout. */
+    public void onVanished() {
+        disconnect = Disconnect.WORK_ENDED;
+    }
+
+    private void noteInputEnd() {
+        inputEnded = true;
+        if (disconnect == Disconnect.BROKEN && link.isDirect()) {
+            disconnect = Disconnect.PROCESS_ENDED;
+        }
+    }
+
+    /** Called when the client says that all its work has ended. */
+    void onFarewell() {
+        disconnect = Disconnect.WORK_ENDED;
+        stopTime.onFarewell();
+        endSession();
     }
 
     /**
@@ -139,6 +163,8 @@ public final class Conversation {
             // Use a half-close, so that the client can still read its refusals.
             closeMode = CloseMode.HALF_CLOSE;
             requests.drain();
+        } else {
+            stopWaitingForFarewell();
         }
         proceed();
     }
@@ -285,7 +311,7 @@ public final class Conversation {
         if (requests.runDeferred()) {
             return true;
         }
-        if (!wantsMessages()) {
+        if (!wantsMessages() && !(state == ENDING && stopTime.awaitsFarewell())) {
             return false;
         }
         try {
@@ -294,7 +320,11 @@ public final class Conversation {
                 return false;
             }
             link.onMessage();
-            requests.handle(message);
+            if (ConnectionStopTime.isFarewell(message)) {
+                onFarewell();
+            } else if (isLive()) {
+                requests.handle(message);
+            }
         } catch (MalformedMessageException e) {
             context.listener().onMalformed(e.reason());
             ClientLog.about(LOG.atWarn(), client, session.id())
@@ -302,6 +332,7 @@ public final class Conversation {
                             "{} sent an invalid message; closing its connection: {}",
                             ClientLog.name(client),
                             e.getMessage());
+            stopTime.stopWaiting();
             endSession();
         }
         if (inputEnded && isLive() && !reader.hasNext()) {
@@ -337,14 +368,27 @@ public final class Conversation {
         sessionEnded = true;
         requests.close();
         context.traces().onSessionEnded(session.id());
+        if (stopTime.awaitsFarewell()) {
+            link.schedule(stopTime.duration(), this::stopWaitingForFarewell);
+        }
         closeLink();
+    }
+
+    private void stopWaitingForFarewell() {
+        if (stopTime.awaitsFarewell()) {
+            stopTime.stopWaiting();
+            endSession();
+        }
     }
 
     /**
      * Closes the connection according to {@code closeMode}. If the client has already closed its side, a half-close is
-     * replaced by a full close.
+     * replaced by a full close. Otherwise the connection stays open while a revoked client stops.
      */
     private void closeLink() {
+        if (stopTime.awaitsFarewell() && !inputEnded && closeMode == CloseMode.CLOSE) {
+            return;
+        }
         link.close(inputEnded && closeMode == CloseMode.HALF_CLOSE ? CloseMode.CLOSE : closeMode);
     }
 
@@ -383,7 +427,7 @@ public final class Conversation {
             onSessionEnded();
         } else if (state != ENDING) {
             transitionTo(ENDING);
-            session.close();
+            stopTime.closeSession(disconnect);
         }
     }
 

@@ -109,6 +109,7 @@ record EffectAnswers(Conversation conversation, ClientRequests requests, LockAns
     private void explainRevocation(@Nullable ResourceName lock, @Nullable String reason) {
         if (reason != null && requests.reasonsWanted() && conversation.isLive()) {
             conversation.send(LockAnswers.lost(LeaseStatus.REVOKED, lock, reason));
+            conversation.stopTime.onLossAnnounced();
         }
     }
 
@@ -160,7 +161,9 @@ record EffectAnswers(Conversation conversation, ClientRequests requests, LockAns
     public void onExpired(LockEffect.Expired effect) {}
 
     @Override
-    public void onKept(LockEffect.Kept effect) {}
+    public void onKept(LockEffect.Kept effect) {
+        conversation.stopTime.onKept(effect);
+    }
 
     private void onLost(Loss why) {
         if (conversation.isLive()) {

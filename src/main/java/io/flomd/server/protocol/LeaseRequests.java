@@ -207,6 +207,10 @@ final class LeaseRequests implements LockEffect.SessionHandler {
             changeLease(lease, request, attributes);
             attach(lease, attributes.attach());
         }
+        if (request.stop() != null) {
+            // A client repeats this with each renewal, so a table level without stop times needs no retry here.
+            engine.stateStopTime(lease.session(), ConnectionStopTime.of(request.stop()));
+        }
         if (attributes.request() != 0) {
             acquire(lease, request, attributes, name);
         }

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface LockCommand
         permits LockCommand.OpenSession,
                 LockCommand.SessionCommand,
+                LockCommand.StateStopTime,
+                LockCommand.EndStopTime,
                 LockCommand.MakePromise,
                 LockCommand.EndPromise,
                 LockCommand.RevokeSession,
@@ -112,8 +114,16 @@ public sealed interface LockCommand
         }
     }
 
-    /** Ends the session of a disconnected client, with its locks and waiting requests. */
-    record CloseSession(SessionId session, long number, long nowMicros) implements SessionCommand {
+    /**
+     * Ends the session of a disconnected client, with its locks and waiting requests.
+     *
+     * @param how decides whether the client's stop time applies; always {@link Disconnect#BROKEN} below table level 8
+     */
+    record CloseSession(SessionId session, long number, long nowMicros, Disconnect how) implements SessionCommand {
+        public CloseSession(SessionId session, long number, long nowMicros) {
+            this(session, number, nowMicros, Disconnect.BROKEN);
+        }
+
         @Override
         public void accept(Handler handler) {
             handler.onCloseSession(this);
@@ -129,6 +139,22 @@ public sealed interface LockCommand
         @Override
         public void accept(Handler handler) {
             handler.onRetireSession(this);
+        }
+    }
+
+    /** Sets the stop time of a connection or a lease. From table level 8 on. */
+    record StateStopTime(SessionId session, long nowMicros, StopTime stopTime) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onStateStopTime(this);
+        }
+    }
+
+    /** Frees the stopping locks of a closed session, because its client has stopped. From table level 8 on. */
+    record EndStopTime(SessionId session, long nowMicros) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onEndStopTime(this);
         }
     }
 
@@ -193,8 +219,14 @@ public sealed interface LockCommand
      * Ends a session on behalf of an operator.
      *
      * @param reason human-readable, cut to {@link BoundedText#MAX_LENGTH} characters
+     * @param immediately whether the locks are free at once, even if their holder has a stop time. From table level 8
+     *     on
      */
-    record RevokeSession(SessionId session, long nowMicros, String reason) implements LockCommand {
+    record RevokeSession(SessionId session, long nowMicros, String reason, boolean immediately) implements LockCommand {
+        public RevokeSession(SessionId session, long nowMicros, String reason) {
+            this(session, nowMicros, reason, false);
+        }
+
         public RevokeSession {
             reason = BoundedText.of(reason);
         }
@@ -212,9 +244,15 @@ public sealed interface LockCommand
      * @param resource requested name or path
      * @param request number of the {@link Acquire}
      * @param reason human-readable, cut to {@link BoundedText#MAX_LENGTH} characters
+     * @param immediately see {@link RevokeSession}
      */
-    record RevokeLock(SessionId session, ResourceName resource, long request, long nowMicros, String reason)
+    record RevokeLock(
+            SessionId session, ResourceName resource, long request, long nowMicros, String reason, boolean immediately)
             implements LockCommand {
+        public RevokeLock(SessionId session, ResourceName resource, long request, long nowMicros, String reason) {
+            this(session, resource, request, nowMicros, reason, false);
+        }
+
         public RevokeLock {
             reason = BoundedText.of(reason);
         }
@@ -353,6 +391,10 @@ public sealed interface LockCommand
         void onCloseSession(CloseSession command);
 
         void onRetireSession(RetireSession command);
+
+        void onStateStopTime(StateStopTime command);
+
+        void onEndStopTime(EndStopTime command);
 
         void onMakePromise(MakePromise command);
 

@@ -173,8 +173,8 @@ public sealed interface LockEffect {
     }
 
     /**
-     * An operator revoked the lock. A {@link Released} effect follows. If the request was still waiting, the table
-     * emits {@link Refused} instead of this effect.
+     * An operator revoked the lock. A {@link Released} or {@link Kept} effect follows. If the request was still
+     * waiting, the table emits {@link Refused} instead of this effect.
      */
     record Revoked(SessionId session, long request, ResourceName resource, LockMode mode, String reason)
             implements SessionEffect {
@@ -256,12 +256,13 @@ public sealed interface LockEffect {
     }
 
     /**
-     * The lease has given up the lock, but the lock stays in place until its keep time has passed or its children have
-     * finished. It has moved to an internal session.
+     * The session no longer has the lock, but the lock stays in place until its keep time has passed, its children have
+     * finished or its holder has stopped. It has moved to an internal session.
      *
      * @param keeper the new session
      * @param heldMicros time for which the lease held the lock
      * @param leftMicros time until the lock is free; 0 if it is kept until its child locks are released
+     * @param isStopping whether the lock has ended without its release, and is kept for its holder's stop time
      */
     record Kept(
             SessionId session,
@@ -270,7 +271,8 @@ public sealed interface LockEffect {
             LockMode mode,
             SessionId keeper,
             long heldMicros,
-            long leftMicros)
+            long leftMicros,
+            boolean isStopping)
             implements SessionEffect {
         @Override
         public void deliverTo(SessionHandler handler) {

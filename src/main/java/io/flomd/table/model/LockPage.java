@@ -1,6 +1,7 @@
 package io.flomd.table.model;
 
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param sessions clients of the sessions in the view
  * @param leases time until the leases in the view expire, in microseconds
  * @param absent the remaining grace time of each session whose client has not returned after a restart
+ * @param stopping the internal sessions that keep a lock until its former holder has stopped
  * @param requests those requests in the view that have several locks, a parent or children
  * @param next cursor for the next page; null if this is the last one
  */
@@ -19,5 +21,6 @@ public record LockPage(
         Map<SessionId, SessionInfo> sessions,
         Map<SessionId, Long> leases,
         Map<SessionId, Long> absent,
+        Set<SessionId> stopping,
         Map<RequestView.Id, RequestView> requests,
         @Nullable ViewCursor next) {}

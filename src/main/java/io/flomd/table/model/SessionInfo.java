@@ -32,6 +32,7 @@ public record SessionInfo(
     private static final int MAX_SHOWN_REASON_LENGTH = 60;
 
     private static final String ENDED = ", which has ended and keeps it,";
+    private static final String STOPPING = ", which is stopping,";
 
     /** Number of groups of an IPv6 address that identify the network. */
     private static final int NETWORK_GROUPS = 4;
@@ -86,8 +87,16 @@ public record SessionInfo(
      * not search for the process.
      */
     public SessionInfo asKeeper() {
-        String name = BoundedText.of(displayName(), MAX_PROCESS_LENGTH - ENDED.length());
-        return identifiedAs(peerId, name + ENDED);
+        return withRemark(ENDED);
+    }
+
+    /** Returns a copy whose display name says that the client has lost its lock, and has time to stop. */
+    public SessionInfo asStopping() {
+        return withRemark(STOPPING);
+    }
+
+    private SessionInfo withRemark(String remark) {
+        return identifiedAs(peerId, BoundedText.of(displayName(), MAX_PROCESS_LENGTH - remark.length()) + remark);
     }
 
     /** Returns a copy whose display name includes the reason that the client gave for its lock. */

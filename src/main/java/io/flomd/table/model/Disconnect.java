@@ -1,0 +1,11 @@
+package io.flomd.table.model;
+
+/** What a server knows about a client whose connection has ended. Commands store the names of these constants. */
+public enum Disconnect {
+    /** The client may be alive, because a proxy or the server has closed the connection. */
+    BROKEN,
+    /** The client's own host has closed the connection without notice, so its process has ended. */
+    PROCESS_ENDED,
+    /** The client has said that its work has ended, or has been silent for so long that it must have stopped. */
+    WORK_ENDED
+}
