@@ -24,7 +24,7 @@ public final class ClientSettings {
     /** The time that a server adds to the stop time, in which the news of the loss reaches the work. */
     private static final long STOP_MARGIN_MILLIS = 2_000;
 
-    /** The longest {@linkplain Builder#stopTime stop time}, which is just under ten minutes. */
+    /** The longest {@linkplain Builder#stopTime stop time}, which is one hour. */
     public static final Duration MAX_STOP_TIME = Duration.ofMillis(StopAttributes.MAX_MILLIS - STOP_MARGIN_MILLIS);
 
     private static final Duration STOP_TIME = Duration.ofSeconds(5);

@@ -290,7 +290,7 @@ final class AcquireHandler {
         if (resource.waitsForItself(claim, table.context)) {
             return Refusal.WAITS_FOR_ITSELF;
         } else if (resource.waiterCount() >= table.state.limits.get(TableLimit.WAITERS_PER_RESOURCE)
-                && !claim.isTakingOver()) {
+                && !table.stopping.isTakingOver(claim)) {
             return Refusal.TOO_MANY_WAITERS;
         } else if (table.context.upgrades.isFull(claim)) {
             return Refusal.TOO_MANY_UPGRADES;
@@ -374,9 +374,9 @@ final class AcquireHandler {
         Resource resource = claim.attachment.resource;
         List<Claim> rivals = new ArrayList<>();
         for (Claim waiter : resource.waitersAfter(Long.MIN_VALUE)) {
-            if (!waiter.isTakingOver()) {
+            if (waiter.priority() != Claim.TAKEOVER_PRIORITY) {
                 break;
-            } else if (resource.blocks(waiter, claim)) {
+            } else if (resource.blocks(waiter, claim) && table.stopping.isTakingOver(waiter)) {
                 rivals.add(waiter);
             }
         }

@@ -146,11 +146,6 @@ final class Claim extends AppendList.Entry implements Groups.Member {
         return attachment.session.stoppingFor != null;
     }
 
-    /** Whether the claim has revoked the locks that block it, and waits for their holders to stop. */
-    boolean isTakingOver() {
-        return token == 0 && priority() == TAKEOVER_PRIORITY;
-    }
-
     SessionId session() {
         return attachment.session.id;
     }

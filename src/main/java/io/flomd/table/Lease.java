@@ -101,10 +101,13 @@ final class Lease extends DeadlineQueue.Item {
                     : claim().token != 0;
         }
 
-        /** See {@link Claim#isTakingOver}. */
-        boolean isTakingOver() {
-            Claim claim = subject instanceof CompoundRequest compound ? compound.waiter() : claim();
-            return claim != null && claim.isTakingOver();
+        /** Returns the claim that waits in a queue, or null. */
+        @Nullable
+        Claim waiter() {
+            if (subject instanceof CompoundRequest compound) {
+                return compound.waiter();
+            }
+            return isHeld() ? null : claim();
         }
 
         LeaseStatus status() {

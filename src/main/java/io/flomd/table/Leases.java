@@ -564,7 +564,8 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             request.keptUntilMicros = fromNow(times.keepMicros());
         }
         // A takeover that gave up now would have revoked the locks in vain.
-        long waitMicros = request.isTakingOver() ? 0 : times.waitMicros();
+        Claim waiter = request.waiter();
+        long waitMicros = waiter != null && table.stopping.isTakingOver(waiter) ? 0 : times.waitMicros();
         long micros = request.isHeld() ? times.holdMicros() : waitMicros;
         deadlines.schedule(request, micros == 0 ? Long.MAX_VALUE : fromNow(micros));
     }

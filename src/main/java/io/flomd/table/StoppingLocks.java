@@ -42,6 +42,13 @@ final class StoppingLocks {
         return holder.attachment.session.stopTime.micros() > 0 && !holder.isProvisional();
     }
 
+    /** Whether a claim that has no lock yet has revoked its blockers, and must wait for their holders to stop. */
+    boolean isTakingOver(Claim claim) {
+        return table.state.rules.hasStopTimes()
+                && claim.priority() == Claim.TAKEOVER_PRIORITY
+                && !claim.attachment.resource.blockersOf(claim).isEmpty();
+    }
+
     /** Moves a lock that {@link #wouldStop} to its internal session. The caller must update the resource. */
     void begin(Claim holder) {
         Session owner = holder.attachment.session;

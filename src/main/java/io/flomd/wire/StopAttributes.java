@@ -9,8 +9,8 @@ package io.flomd.wire;
  * @param outlivesProcess whether the work can continue when the client's process has ended
  */
 public record StopAttributes(long millis, boolean outlivesProcess) {
-    /** The longest time for which a server keeps a lost lock. */
-    public static final long MAX_MILLIS = 600_000;
+    /** The longest time for which a server keeps a lost lock: one hour, and the margin of a client. */
+    public static final long MAX_MILLIS = 3_602_000;
 
     /** On a connection without a lease, this says that all work has ended, and closes the session. */
     public static final StopAttributes STOPPED = new StopAttributes(0, false);

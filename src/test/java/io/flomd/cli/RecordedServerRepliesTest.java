@@ -117,7 +117,8 @@ class RecordedServerRepliesTest {
     private static List<String> withoutOurAttributes(List<String> messages) {
         return withoutPeerId(messages).stream()
                 .map(message -> message.replaceAll(
-                        " token=\"1\"( process=\"[^\"]*\")?( task=\"[^\"]*\")?( from=\"[^\"]*\")?( promise=\"0\")?",
+                        " token=\"1\"( process=\"[^\"]*\")?( task=\"[^\"]*\")?( from=\"[^\"]*\")?( promise=\"0\")?"
+                                + "( stop=\"7000\" outlives=\"1\")?",
                         ""))
                 .toList();
     }

@@ -127,7 +127,7 @@ class FlomClientTest {
                         new FlomClient(settings(server).traceparent(() -> TRACE).build())) {
             client.acquire(LockRequest.of("a".repeat(letters))).release();
             assertThat(server.received().get(0)).hasSizeLessThan(512);
-            assertThat(server.received().get(0).replaceFirst(" from=\"[^\"]*\" promise=\"0\"", ""))
+            assertThat(server.received().get(0).replaceFirst(" from=\"[^\"]*\" promise=\"0\" stop=\"7000\"", ""))
                     .hasSize(bytes);
             assertThat(server.received().get(0).contains(TRACE)).isEqualTo(isTold);
         }

@@ -72,13 +72,14 @@ class LeaseLockHandleTest extends ClientFixture {
             HeldLock kept = client.acquire(REQUEST);
             CompletableFuture<LockLoss> told = new CompletableFuture<>();
             kept.onLost(told::complete);
-            HeldLock ending = client.acquire(LockRequest.of("ending").holdFor(Duration.ofMillis(100)));
+            HeldLock ending = client.acquire(LockRequest.of("ending"));
             ending.onLost(loss -> {
                 // Swallow the exception, so that it does not fail an unrelated test that watches for uncaught ones.
                 Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {});
                 throw new IllegalStateException("a listener that fails");
             });
             ending.onLost(loss -> awaitQuietly(end));
+            revoke(LockRequest.of("ending"));
             await().atMost(LIMIT).until(() -> !ending.isHeld());
             place.freeze();
             assertThat(told.get(LIMIT.toSeconds(), TimeUnit.SECONDS).kind()).isEqualTo(LockLoss.Kind.CONNECTION_BROKEN);

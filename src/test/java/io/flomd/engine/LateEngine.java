@@ -2,6 +2,7 @@ package io.flomd.engine;
 
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireRequest;
+import io.flomd.table.model.Disconnect;
 import io.flomd.table.model.SessionInfo;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -177,8 +178,8 @@ public final class LateEngine extends EngineDecorator {
         }
 
         @Override
-        public void close() {
-            commands.add(super::close);
+        public void close(Disconnect how) {
+            commands.add(() -> super.close(how));
         }
     }
 }

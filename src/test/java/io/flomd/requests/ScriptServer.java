@@ -5,6 +5,7 @@ import io.flomd.access.AccessRules;
 import io.flomd.admin.api.LockApi;
 import io.flomd.admin.api.PendingRevocations;
 import io.flomd.engine.EngineClock;
+import io.flomd.engine.EngineDecorator;
 import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
@@ -28,6 +29,7 @@ import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockView;
 import io.flomd.table.model.SessionId;
+import io.flomd.table.model.StopTime;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.model.ViewQuery;
 import io.flomd.table.timestamp.TableZone;
@@ -91,7 +93,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
         engine = new StandaloneEngine(table, this, new NoTimer(), 0, this::onApplied, this::onFatalError);
         server = new FlomServer(
                 TestServer.with(SETTINGS, "port", port),
-                engine,
+                new WithoutStopTimes(engine),
                 this,
                 new ServerListener() {},
                 RequestTraces.NONE,
@@ -236,6 +238,18 @@ final class ScriptServer implements AutoCloseable, EngineClock {
     void advance(long micros) {
         nowMicros.addAndGet(micros);
         engine.submit(now -> new LockCommand.Tick(now, now, true));
+    }
+
+    /** The reference model covers the options of requests. {@code StopTimeTest} covers the time after a loss. */
+    private static final class WithoutStopTimes extends EngineDecorator {
+        WithoutStopTimes(LockEngine engine) {
+            super(engine);
+        }
+
+        @Override
+        public boolean stateStopTime(SessionId session, StopTime time) {
+            return false;
+        }
     }
 
     /** Revokes the claim with this index in {@link TableText#claims}, as an operator does over HTTP. */

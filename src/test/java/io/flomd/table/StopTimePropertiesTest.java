@@ -127,6 +127,8 @@ class StopTimePropertiesTest {
         SessionId session = lock.session();
         if (command instanceof LeaseCommand.Release release) {
             return release.key().session().equals(session) && release.number() == lock.request();
+        } else if (command instanceof LockCommand.RevokeSession revoked) {
+            return revoked.session().equals(session) && revoked.immediately();
         } else if (command instanceof LockCommand.CloseSession closed) {
             return closed.session().equals(session) && closed.how() != Disconnect.BROKEN;
         }

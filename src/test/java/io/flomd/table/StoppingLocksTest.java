@@ -259,15 +259,15 @@ class StoppingLocksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {600_000, 600_001, Long.MAX_VALUE})
-    void stopTimeIsAtMostTenMinutes(long statedMillis) {
+    @ValueSource(longs = {3_602_000, 3_602_001, Long.MAX_VALUE})
+    void stopTimeIsCutToItsLimit(long statedMillis) {
         Client holder = clients.connect(Wish.of("a"));
         clients.apply(new LockCommand.StateStopTime(holder.id, 0, StopTime.ofMillis(statedMillis, true)));
         Client waiter = clients.connect(Wish.of("a"));
 
         holder.close();
 
-        assertGrantedAfter(600, waiter);
+        assertGrantedAfter(3_602, waiter);
     }
 
     @Test

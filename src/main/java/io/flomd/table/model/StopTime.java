@@ -9,7 +9,7 @@ package io.flomd.table.model;
  */
 public record StopTime(long micros, boolean outlivesProcess) {
     /** The longest stop time. Clients rely on it, so it is part of the protocol and has no setting. */
-    public static final long MAX_MICROS = 600_000_000;
+    public static final long MAX_MICROS = 3_602_000_000L;
 
     public static final StopTime NONE = new StopTime(0, false);
 

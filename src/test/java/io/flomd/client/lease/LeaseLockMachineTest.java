@@ -198,7 +198,7 @@ class LeaseLockMachineTest {
     @Test
     void releasesRemainingLocksOfRequestWhenOneIsLost() {
         reach(State.HELD, PLAIN);
-        assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("ENDED LOST");
+        assertThat(result(notification(LeaseAnswer.PART_LOST))).isEqualTo("LOST LOST");
         reach(State.LOST, COMPOUND);
         machine.onDisconnected();
         assertThat(send().verb()).isEqualTo(Verb.UPDATE);
