@@ -20,7 +20,7 @@ public final class Worker {
 
     static void work(Path file, long token, BooleanSupplier isHeld) throws IOException {
         for (int step = 0; step < 9000 && isHeld.getAsBoolean(); step++) {
-            Files.writeString(file, System.currentTimeMillis() + " " + token + "\n", StandardOpenOption.APPEND);
+            writeStep(file, token);
             if (Files.exists(Path.of(file + ".finish"))) {
                 Files.writeString(file, "done\n", StandardOpenOption.APPEND);
                 return;
@@ -28,11 +28,29 @@ public final class Worker {
             if (Files.exists(Path.of(file + ".exit"))) {
                 System.exit(0);
             }
-            try {
-                Thread.sleep(100);
-            } catch (InterruptedException lost) {
-                return;
+            if (!pause()) {
+                break;
             }
+        }
+        // The job needs this long to stop.
+        long end = System.currentTimeMillis() + Long.parseLong(System.getenv().getOrDefault("STOP_MILLIS", "0"));
+        while (System.currentTimeMillis() < end) {
+            writeStep(file, token);
+            pause();
+        }
+    }
+
+    private static void writeStep(Path file, long token) throws IOException {
+        Files.writeString(file, System.currentTimeMillis() + " " + token + "\n", StandardOpenOption.APPEND);
+    }
+
+    /** Returns false if the thread was interrupted. */
+    private static boolean pause() {
+        try {
+            Thread.sleep(100);
+            return true;
+        } catch (InterruptedException lost) {
+            return false;
         }
     }
 }

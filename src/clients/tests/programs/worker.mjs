@@ -5,7 +5,7 @@ import { Client } from '../../node/src/index.js';
 
 const [name, file] = process.argv.slice(2);
 
-const { TOKEN_FILE, FLOM_CLIENT_CRASHDETECTION } = process.env;
+const { TOKEN_FILE, FLOM_CLIENT_CRASHDETECTION, STOP_MILLIS } = process.env;
 const options = TOKEN_FILE ? { token: () => readFileSync(TOKEN_FILE, 'utf8') } : {};
 const detection = FLOM_CLIENT_CRASHDETECTION === 'true' ? { crashDetection: true } : {};
 const client = new Client(undefined, { ...options, ...detection });
@@ -19,5 +19,9 @@ await client.withLock(name, { waitMs: 600_000 }, async ({ token, signal }) => {
     }
     if (existsSync(`${file}.exit`)) process.exit(0);
     await sleep(100);
+  }
+  // The job needs this long to stop.
+  for (const end = Date.now() + Number(STOP_MILLIS ?? 0); Date.now() < end; await sleep(100)) {
+    appendFileSync(file, `${Date.now()} ${token}\n`);
   }
 });

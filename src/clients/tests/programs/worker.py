@@ -15,6 +15,11 @@ with client.lock(name, wait=600) as lock, open(file, "a", buffering=1) as steps:
     for _ in range(9000):
         now = int(time.time() * 1000)
         if not lock.is_held():
+            # The job needs this long to stop.
+            end = now + int(os.environ.get("STOP_MILLIS", "0"))
+            while (now := int(time.time() * 1000)) < end:
+                steps.write(f"{now} {lock.token}\n")
+                time.sleep(0.1)
             break
         steps.write(f"{now} {lock.token}\n")
         if Path(f"{file}.finish").exists():

@@ -53,6 +53,7 @@ record Cell(Layout layout, Launch launch, boolean proxied, Fault fault, Moment m
     List<Client> clients() {
         boolean crashes = fault == Fault.CLIENT_KILLED || fault == Fault.PROXY_DIES || fault == Fault.SERVER_CRASHES;
         return Stream.of(Client.values())
+                .filter(client -> fault != Fault.FLOM_KILLED || client.isCommand())
                 .filter(client -> crashes || client != Client.ATTACHED_SPRING)
                 .toList();
     }

@@ -43,7 +43,7 @@ record Contest(Cell cell, Client client, Job holder, Job next, Job latecomer) {
 
     /** Whether the lock must change hands without waiting for a lease or a connection to time out. */
     boolean isHandedOverAtOnce() {
-        return !promise().mustSurvive() && promise().nextMillis() <= Timers.CRASH_DELAY + Timers.HANDOVER;
+        return !promise().mustSurvive() && promise().nextMillis() <= Timers.STOP_TIME + Timers.HANDOVER;
     }
 
     /** Returns until when the next job must be watched, in epoch milliseconds. */

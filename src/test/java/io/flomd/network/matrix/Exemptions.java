@@ -14,9 +14,6 @@ final class Exemptions {
         return switch (cell.fault()) {
             case CLIENT_FROZEN ->
                 when(client.hasLease() || cell.proxied(), "A frozen job cannot stop until it resumes.");
-            case REVOCATION -> Optional.of("A revocation does not wait for the holder.");
-            case PROXY_DIES -> when(!client.hasLease(), "The server cannot tell a dead proxy from a dead client.");
-
             case SERVER_CRASHES -> when(losesTable(cell), "The server has forgotten the holder.");
             default -> Optional.empty();
         };

@@ -10,6 +10,7 @@ import static io.flomd.network.matrix.Timers.NODE_FAILURE;
 import static io.flomd.network.matrix.Timers.RESTART_GRACE;
 import static io.flomd.network.matrix.Timers.SESSION;
 import static io.flomd.network.matrix.Timers.SILENT_STOP;
+import static io.flomd.network.matrix.Timers.STOP_TIME;
 
 import io.flomd.network.ClusterNodes.Layout;
 
@@ -70,11 +71,12 @@ final class FailureTable {
         return switch (cell.fault()) {
             case NONE -> Row.keeping("Nothing fails.", "any");
             case CLIENT_KILLED -> clientKilled(cell, client);
+            case FLOM_KILLED -> flomKilled(client);
             case CLIENT_FROZEN -> clientFrozen(cell, client);
             case CLIENT_UNPLUGGED, CLIENT_MUTED ->
                 leaseExpires("The client is cut off from the network.", client, SILENT_STOP, KEEPALIVE);
-            case REVOCATION -> new Row("An operator revokes the lock.", "any", KILL_AFTER, HANDOVER);
-            case PROXY_DIES -> leaseSurvives("A proxy dies.", client, KILL_AFTER, HANDOVER);
+            case REVOCATION -> new Row("An operator revokes the lock.", "any", KILL_AFTER, STOP_TIME + HANDOVER);
+            case PROXY_DIES -> leaseSurvives("A proxy dies.", client, KILL_AFTER, STOP_TIME + HANDOVER);
             case SERVER_CRASHES ->
                 cell.layout() == Layout.IN_MEMORY
                         ? new Row("A server in memory restarts.", "any", SILENT_STOP, HANDOVER)
@@ -124,9 +126,19 @@ final class FailureTable {
         if (client.attachesLease() && !cell.proxied() && cell.moment() == Moment.HOLDING) {
             return new Row(failure, "[lease with crash detection](#crashed-holders)", 0, CRASH_DELAY + HANDOVER);
         }
+        if (client.hasLease()) {
+            return new Row(failure, "other lease", 0, SESSION);
+        }
+        return client.isCommand() || cell.proxied()
+                ? new Row(failure, "other connection", 0, STOP_TIME + HANDOVER)
+                : new Row(failure, "direct connection of a library", 0, HANDOVER);
+    }
+
+    private static Row flomKilled(Client client) {
+        String failure = "`flom` is killed without its job.";
         return client.hasLease()
-                ? new Row(failure, "other lease", 0, SESSION)
-                : new Row(failure, "connection", 0, HANDOVER);
+                ? new Row(failure, "lease", STOP_TIME, SESSION)
+                : new Row(failure, "connection", STOP_TIME, STOP_TIME + HANDOVER);
     }
 
     private static Row clientFrozen(Cell cell, Client client) {

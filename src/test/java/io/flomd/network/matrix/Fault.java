@@ -9,6 +9,8 @@ enum Fault {
     /** Nothing fails. This is the control for a comparison with another build. */
     NONE(Target.CLIENT),
     CLIENT_KILLED(Target.CLIENT),
+    /** Only the process of {@code flom} is killed, so its watcher must stop the job. */
+    FLOM_KILLED(Target.CLIENT),
     CLIENT_FROZEN(Target.CLIENT),
     CLIENT_UNPLUGGED(Target.CLIENT),
     CLIENT_MUTED(Target.CLIENT),
@@ -97,6 +99,10 @@ enum Fault {
         return isOutage() && !isShortOutage() && this != DISK_FILLS;
     }
 
+    boolean killsHolder() {
+        return this == CLIENT_KILLED || this == FLOM_KILLED;
+    }
+
     boolean restartsAtOnce() {
         return this == SERVER_CRASHES || this == RESTART;
     }
@@ -134,6 +140,7 @@ enum Fault {
                 site.holderHost.signalAll("STOP");
                 site.holderHost.signalAll("KILL");
             }
+            case FLOM_KILLED -> contests.forEach(contest -> contest.holder().kill());
             case CLIENT_FROZEN -> site.holderHost.signalAll("STOP");
             case CLIENT_UNPLUGGED -> nodes.isolate(site.holderHost);
             case CLIENT_MUTED ->

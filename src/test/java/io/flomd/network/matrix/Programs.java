@@ -24,6 +24,9 @@ final class Programs {
     /** The servers of a client on the server's own host, which needs no token. */
     static final List<String> LOCALHOST = List.of("127.0.0.1");
 
+    /** How long the job of a library works on after it has been told of a loss. The job of flom ignores TERM. */
+    private static final long STOP_MILLIS = 4_000;
+
     private static final String JAVA_HOME = "JAVA_HOME=" + System.getProperty("java.home");
     private static final Path SOURCES = Path.of("src/clients/tests/programs");
     private static final Pattern CRONTAB_LINE =
@@ -140,6 +143,7 @@ final class Programs {
     /** Returns the command with which a client runs a job under its lock. {@link Job} appends the last argument. */
     List<String> command(Client client, List<String> servers, String lock) {
         List<String> command = new ArrayList<>(List.of("env", "-i", "TZ=UTC", "PATH=" + System.getenv("PATH")));
+        command.add("STOP_MILLIS=" + STOP_MILLIS);
         if (client.attachesLease()) {
             command.add("FLOM_CLIENT_CRASHDETECTION=true");
         }

@@ -60,7 +60,7 @@ record RunJudge(Cell cell, Timeline timeline) {
             boolean corrected = toldOfLoss && latecomer.exitedWith(0) && canReportLate(holder);
             return succeeded || ((lost || corrected) && !forgotten);
         }
-        return (forgotten ? succeeded : lost) && (cell.fault() == Fault.CLIENT_KILLED || holder.exitedWith(LOCK_LOST));
+        return (forgotten ? succeeded : lost) && (cell.fault().killsHolder() || holder.exitedWith(LOCK_LOST));
     }
 
     /**

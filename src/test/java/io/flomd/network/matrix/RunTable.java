@@ -8,9 +8,10 @@ final class RunTable {
     static Promise promise(Cell cell) {
         return switch (cell.fault()) {
             case CLIENT_KILLED -> new Promise(false, 0, Timers.RUN_LEASE, false);
+            case FLOM_KILLED -> new Promise(false, Timers.STOP_TIME, Timers.RUN_LEASE, false);
             case CLIENT_UNPLUGGED, CLIENT_MUTED -> new Promise(false, Timers.RUN_SILENT_STOP, Timers.RUN_LEASE, false);
             case CLIENT_FROZEN -> new Promise(false, Timers.KILL_AFTER, Timers.RUN_LEASE, true);
-            case REVOCATION -> new Promise(false, Timers.KILL_AFTER, Timers.HANDOVER, true);
+            case REVOCATION -> new Promise(false, Timers.KILL_AFTER, Timers.STOP_TIME + Timers.HANDOVER, false);
             case PATCH_DAY_JOBS_FIRST, PATCH_DAY_SERVER_FIRST, PATCH_DAY_TOGETHER ->
                 new Promise(false, Timers.SESSION, cell.strandsReleases() ? Timers.RUN_LEASE : Timers.HANDOVER, false);
             default ->

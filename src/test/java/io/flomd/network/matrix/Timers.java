@@ -19,6 +19,9 @@ final class Timers {
     /** The default of {@code flom --kill-after}. */
     static final long KILL_AFTER = 5_000;
 
+    /** How long the server keeps the lock of a client that has lost it, including the margin. */
+    static final long STOP_TIME = KILL_AFTER + 2_000;
+
     /** The session timeout of a connection, and the default TTL in every client. */
     static final long SESSION = 30_000;
 
