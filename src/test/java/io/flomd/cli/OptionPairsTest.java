@@ -46,7 +46,7 @@ class OptionPairsTest {
 
     /** Maps an option to the options that it makes irrelevant. */
     private static final Map<Option, Set<Option>> PREVENTED_BY = Map.of(
-            // A takeover never waits and never finds the lock busy, so the options for those cases have no effect.
+            // A takeover skips the queue and never finds the lock busy, so the options for those cases have no effect.
             TAKE_OVER, Set.of(QUIET, BUSY_STATUS, PRIORITY),
             // The test of --element locks a set resource. With -e no, that resource is never created.
             RESOURCE_CREATE, Set.of(ELEMENT),
@@ -194,7 +194,8 @@ class OptionPairsTest {
             action = option == null || option.selects == null ? action : option.selects;
         }
         if (action == Action.RUN || action == Action.TAKE) {
-            if (probe.scene() == Scene.BUSY) {
+            // The site's HTTP service revokes nothing, so a takeover would wait for the holder to stop.
+            if (probe.scene() == Scene.BUSY && !words.contains("--take-over")) {
                 words.add("-r/busy");
             } else if (words.stream().noneMatch(word -> word.startsWith("-r") || word.startsWith("--resource-name"))) {
                 words.add("-r/path{n}");
