@@ -15,6 +15,7 @@ interface Client {
   leaseUntil?: string;
   promisedUntil?: string;
   keptUntil?: string;
+  stoppingUntil?: string;
 }
 
 interface LockRequest {
@@ -186,6 +187,7 @@ interface Some<T> {
 }
 
 interface Outcome {
+  stoppingMillis?: number;
   disconnects: boolean;
   alsoReleased: Some<Holder>;
   granted: Some<Waiter>;
@@ -203,7 +205,7 @@ interface Timeline {
 }
 
 interface Span {
-  kind: 'wait' | 'hold' | 'kept';
+  kind: 'wait' | 'hold' | 'kept' | 'stopping';
   end: string;
   name: string;
   mode: string;

@@ -25,6 +25,7 @@ const KINDS = {
   granted: ['acquired', ''],
   released: ['released', ''],
   kept: ['released', ''],
+  stopped: ['no longer blocks', ''],
   expired: ['lost', 'bad'],
   waiting: ['waits for', 'waits'],
   'wait-ended': ['stopped waiting', ''],
@@ -140,7 +141,7 @@ function causes({ kind, at, client, reason: cause = '', details, waitedMillis, h
   switch (kind) {
     case 'granted':
     case 'wait-ended': return [waitedMillis ? `waited ${duration(waitedMillis)}` : ''];
-    case 'released': return [`held ${duration(heldMillis ?? 0)}`];
+    case 'released': return [`held ${duration(heldMillis ?? 0)}`, client?.stoppingUntil && `stopping for at most ${duration(Date.parse(client.stoppingUntil) - Date.parse(at))}`];
     case 'kept': return [`held ${duration(heldMillis ?? 0)}`, client?.keptUntil ? `kept for ${duration(Date.parse(client.keptUntil) - Date.parse(at))}` : 'kept until its jobs finish'];
     case 'expired': return [EXPIRIES[cause]];
     case 'refused': return [cause.replaceAll('-', ' '), details];

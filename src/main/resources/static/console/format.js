@@ -57,7 +57,14 @@ export function age(iso) {
  *
  * @param {string} iso
  */
-export const left = (iso) => duration(Math.max(0, Math.ceil((Date.parse(iso) - now()) / 1000) * 1000));
+export const left = (iso) => atMost(Date.parse(iso) - now());
+
+/**
+ * Formats an upper bound, which is rounded up to whole seconds.
+ *
+ * @param {number} millis
+ */
+export const atMost = (millis) => duration(Math.max(0, Math.ceil(millis / 1000) * 1000));
 
 /**
  * Formats the date and time, to the second, in the browser's time zone.

@@ -38,8 +38,16 @@ export function result({ kind, end, refusal }) {
   if (refusal === 'busy') return { text: 'Skipped: lock was busy', isBad: false };
   if (refusal) return { text: `Refused: ${refusal.replaceAll('-', ' ')}`, isBad: true };
   const [text, isBad] = ENDS[end] ?? [end, false];
+  if (kind === 'stopping') return { text: isBad ? 'Freed while stopping' : 'Stopping', isBad };
   return { text: kind === 'kept' ? `${isBad ? text : 'Released'} while kept` : text, isBad };
 }
+
+/**
+ * Whether this is the time for which a lock stayed in place after its client's hold.
+ *
+ * @param {{kind: string}} span
+ */
+export const isAfterHold = ({ kind }) => kind === 'kept' || kind === 'stopping';
 
 /** @param {Span} span */
 const millis = (span) => Date.parse(span.until) - Date.parse(span.since);
@@ -56,10 +64,10 @@ export function historyTable() {
    * @param {number} from spans that ended before this time are left out
    */
   return ({ name, spans }, from) => {
-    // A successful wait is shown in the row of the hold that followed it. A kept lock that was released normally gets
-    // no extra row.
+    // A successful wait is shown in the row of the hold that followed it. A kept or stopping lock that was released
+    // normally gets no extra row.
     const waits = new Map(spans.filter((span) => span.end === 'granted').map((span) => [span.token, span]));
-    const rows = spans.filter((span) => span.end !== 'granted' && !(span.kind === 'kept' && span.end === 'released') && Date.parse(span.until) >= from)
+    const rows = spans.filter((span) => span.end !== 'granted' && !(isAfterHold(span) && span.end === 'released') && Date.parse(span.until) >= from)
       .sort((one, other) => Date.parse(other.since) - Date.parse(one.since));
     if (!rows.length) return nothing;
     return html`<table class="rows history" aria-label="History"><thead><tr><th scope="col">Client</th><th scope="col" class="c-start">Started</th>

@@ -3,11 +3,18 @@
  * formats the result.
  */
 import { html, nothing } from './lit.js';
-import { count, counted } from './format.js';
+import { atMost, count, counted } from './format.js';
 import { claim, requestedName } from './requests.js';
 import { visible } from './text.js';
 
 const FENCING = 'The client may keep working until it notices that it has lost the lock.';
+
+/**
+ * Says when a revoked lock becomes free.
+ *
+ * @param {number} millis the longest time that its holder has to stop
+ */
+export const onceStopped = (millis) => `once the client has stopped, at the latest after ${atMost(millis)}`;
 
 /**
  * Describes the outcome for other clients, and then for the holder.
@@ -31,7 +38,7 @@ export function outcome({ holder, outcome: known }) {
 }
 
 /** @param {Holder} holder */
-const isConnection = ({ client }) => !client?.leaseUntil && !client?.keptUntil && !client?.promisedUntil;
+const isConnection = ({ client }) => !client?.leaseUntil && !client?.keptUntil && !client?.stoppingUntil && !client?.promisedUntil;
 
 /**
  * @param {number} number
@@ -44,9 +51,10 @@ const sentenceFor = (number, one, many) => (number ? `${count(number)} ${number 
  * @param {Holder} holder
  * @param {Outcome} known
  */
-function summary(holder, { granted, holders, waiters, alsoReleased, cancelled }) {
+function summary(holder, { granted, holders, waiters, alsoReleased, cancelled, stoppingMillis }) {
   const unused = holder.under ? 'No other job under the reservation holds this lock.' : 'The lock will be free.';
   return [
+    stoppingMillis ? `The lock passes on ${onceStopped(stoppingMillis)}.` : '',
     sentenceFor(granted.total, 'waiting request will be granted.', 'waiting requests will be granted.'),
     holders.total ? `${counted(holders.total, 'other holder')} will remain.` : '',
     granted.total || holders.total || waiters.total ? '' : unused,
@@ -74,10 +82,12 @@ function group(title, { total, first }, name) {
  * @param {Holder} holder
  * @param {Outcome} known
  */
-function effect(holder, { disconnects }) {
+function effect(holder, { disconnects, stoppingMillis }) {
+  if (holder.client?.stoppingUntil) return 'The client has already lost this lock, and may still be working.';
   if (holder.client?.keptUntil) return 'The client no longer needs this lock. The lock will be released before its keep time has elapsed.';
   if (holder.several?.complete === false) return 'The client is still waiting for other locks in the same request. The whole request will be refused.';
-  if (disconnects) return `The client will be disconnected. ${FENCING}`;
-  if (holder.several) return `The client will be notified, and will keep the other locks in its request until its job finishes. ${FENCING}`;
-  return isConnection(holder) ? `The client will be notified and will stay connected. ${FENCING}` : `The client will keep its lease. ${FENCING}`;
+  const fencing = stoppingMillis ? '' : FENCING;
+  if (disconnects) return `The client will be disconnected. ${fencing}`;
+  if (holder.several) return `The client will be notified, and will keep the other locks in its request until its job finishes. ${fencing}`;
+  return isConnection(holder) ? `The client will be notified and will stay connected. ${fencing}` : `The client will keep its lease. ${fencing}`;
 }

@@ -1,11 +1,11 @@
 /** The dialogs in which an operator releases a lock, ends a session or drains the server. */
-import { html } from './lit.js';
+import { html, nothing } from './lit.js';
 import { openAccess } from './access.js';
 import { clientName, person } from './clients.js';
 import { confirm } from './confirm.js';
 import { closeDialog, openDialog } from './dialog.js';
 import { count, counted, left } from './format.js';
-import { outcome } from './outcome.js';
+import { onceStopped, outcome } from './outcome.js';
 import { since } from './parts.js';
 import { claim, requestedName, siblings } from './requests.js';
 import { ask, segment } from './server.js';
@@ -35,10 +35,23 @@ function releaseLock(token) {
         <dt>Token</dt><dd class="long quiet">${token}</dd>
       </dl>
       ${absence(grant.holder.client)}${outcome(grant)}`,
-    act: (reason) => /** @type {Promise<{next: Waiter[]}>} */ (ask(path, { reason }, { method: 'DELETE' })),
-    done: ({ next }, grant) => (next.length ? `Released. Granted to ${names(next, grant?.wouldBeNext ?? [])}.` : 'Released.'),
+    fields: ({ holder, outcome: known }) => (known && !known.stoppingMillis && !holder.client?.stoppingUntil ? nothing : atOnce(holder.client, [holder])),
+    act: (reason, form) => /** @type {Promise<{next: Waiter[], stoppingMillis?: number}>} */ (ask(path, { reason, now: form.has('now') }, { method: 'DELETE' })),
+    done: ({ next, stoppingMillis }, grant) => {
+      if (stoppingMillis) return `Revoked. The lock passes on ${onceStopped(stoppingMillis)}.`;
+      return next.length ? `Released. Granted to ${names(next, grant?.wouldBeNext ?? [])}.` : 'Released.';
+    },
   });
 }
+
+/**
+ * Offers to skip the client's time to stop. For a stopping lock without jobs, nothing else is left to do.
+ *
+ * @param {Client | undefined} client
+ * @param {Holder[]} locks
+ */
+const atOnce = (client, locks) => html`<label class="check"><input type="checkbox" name="now"
+  ?required=${Boolean(client?.stoppingUntil) && !locks.some((lock) => lock.jobs)}> Do not wait for the client to stop, because its host is dead</label>`;
 
 /**
  * Warns that a client that has not returned after a restart cannot learn of a revocation.
@@ -67,12 +80,24 @@ export function endSession(id) {
         <dt>Holds</dt><dd class="long">${some(holds, Boolean(next))}</dd>
         <dt>Waits for</dt><dd class="long">${some(awaits, Boolean(next))}</dd>
       </dl>
-      ${absence(client)}<p class="hint">${client.keptUntil ? 'The lock will be released before its keep time has elapsed.'
-    : `${client.leaseUntil ? 'The lease will be revoked' : client.promisedUntil ? 'The session will be revoked' : 'The connection will be closed'}. Its locks will be released, and its waiting requests will be cancelled.`}
+      ${absence(client)}<p class="hint">${ending(client)}
         ${holds.some((lock) => lock.jobs) ? 'The jobs under its reservation will also lose their locks.' : ''}</p>`,
-    act: (reason) => /** @type {Promise<{released: number}>} */ (ask(path, { reason }, { method: 'DELETE' })),
-    done: (answer) => `Session ended, ${counted(answer.released, 'lock')} released.`,
+    fields: ({ client, holds }) => (holds.length && (!client.keptUntil || holds.some((lock) => lock.jobs)) ? atOnce(client, holds) : nothing),
+    act: (reason, form) => /** @type {Promise<{released: number, stoppingMillis?: number}>} */ (ask(path, { reason, now: form.has('now') }, { method: 'DELETE' })),
+    done: ({ released, stoppingMillis }) => `Session ended, ${counted(released, 'lock')} ${stoppingMillis ? `will be released ${onceStopped(stoppingMillis)}` : 'released'}.`,
   });
+}
+
+/**
+ * Describes what the end of its session means for a client.
+ *
+ * @param {Client} client
+ */
+function ending({ stoppingUntil, keptUntil, leaseUntil, promisedUntil }) {
+  if (stoppingUntil) return `The client has already lost this lock, and has at most ${left(stoppingUntil)} left to stop.`;
+  if (keptUntil) return 'The lock will be released before its keep time has elapsed.';
+  const end = leaseUntil ? 'The lease will be revoked' : promisedUntil ? 'The session will be revoked' : 'The connection will be closed';
+  return `${end}. Its locks will be released after its time to stop, if it has one, and its waiting requests will be cancelled.`;
 }
 
 /** Asks for confirmation, and then drains the server, which shuts down once its holders have finished. */

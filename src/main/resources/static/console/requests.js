@@ -29,12 +29,17 @@ export const tag = (text, title) => (text ? html`<span class="tag" title=${title
 export const reason = (text) => (text ? html`<span class="reason" title=${visible(text)}>${visible(text)}</span>` : nothing);
 
 /**
- * Renders the time remaining until a lease expires or a kept lock is released.
+ * Renders the time remaining until a lease expires or a kept or stopping lock is released.
  *
  * @param {Client | undefined} client
  * @param {boolean} [hasJobs] whether jobs under the lock may keep it for longer
  */
 export function term(client, hasJobs = false) {
+  if (client?.stoppingUntil) {
+    const title = 'The client has lost the lock, which passes on once the client has stopped.';
+    if (Date.parse(client.stoppingUntil) <= now()) return tag(hasJobs ? 'stopping until its jobs finish' : 'stopping', title);
+    return tag(`stopping, ${left(client.stoppingUntil)}${hasJobs ? ' or more' : ''} left`, title);
+  }
   if (client?.keptUntil) {
     if (Date.parse(client.keptUntil) <= now()) return tag(hasJobs ? 'kept until its jobs finish' : 'kept', 'The client no longer needs the lock.');
     return tag(`kept, free in ${left(client.keptUntil)}${hasJobs ? ' or later' : ''}`, `The client no longer needs the lock. It is kept until ${moment(client.keptUntil)}.`);

@@ -33,21 +33,22 @@ export function reserve(name) {
         ${held.length > HOLDERS_SHOWN ? `and ${count(held.length - HOLDERS_SHOWN)} more` : nothing}</dd></dl>`,
     fields: (held) => html`<label for="time">Duration</label>
       <select id="time" name="time">${TIMES.map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select>
-      ${held.length ? html`<label class="check"><input type="checkbox" name="over"> Revoke the lock from its current holders, which may keep working</label>` : nothing}`,
+      ${held.length ? html`<label class="check"><input type="checkbox" name="over"> Revoke the lock from its current holders</label>` : nothing}`,
     act: async (reason, form) => {
       key = newKey();
       const headers = { 'Flom-Lease': key };
-      const body = new URLSearchParams({ resource: name, reason, ttl: String(form.get('time')), name: 'reserved' });
+      const body = new URLSearchParams({ resource: name, reason, ttl: String(form.get('time')), name: 'reserved', poll: '0' });
       try {
-        await ask(`lease/locks/1${form.has('over') ? '/take-over' : ''}`, {}, { method: 'PUT', headers, body });
+        return await ask(`lease/locks/1${form.has('over') ? '/take-over' : ''}`, {}, { method: 'PUT', headers, body });
       } catch (error) {
         // Delete the lease, which would otherwise remain without a lock for the whole duration.
         ask('lease', {}, { method: 'DELETE', headers }).catch(() => {});
         throw error;
       }
     },
-    done: () => {
+    done: ({ state }) => {
       openDialog('Reserved', () => html`<h2>Reserved</h2>
+        ${state === 'waiting' ? html`<p>The reservation begins once the former holders have stopped.</p>` : nothing}
         <p>Use this command to release the reservation early. The key is shown only once.</p>
         <pre class="key"><code>flom --release-key=${key}</code></pre>
         <p class="quiet">Operators can also release the lock in this console.</p>

@@ -44,6 +44,7 @@ const facts = ({ client, since: start }) => [
   ['Machine ID', client.peerId && visible(client.peerId)],
   [client.transport === 'http' ? 'Opened' : 'Connected', html`${moment(start)} <span class="quiet">${since(start)} ago</span>`],
   ['Restart', client.promisedUntil && `The client has not returned. Its jobs may run for another ${left(client.promisedUntil)}`],
+  ['Stopping', client.stoppingUntil && `The client has lost its lock, and has at most ${left(client.stoppingUntil)} left to stop`],
   ['Lease', client.leaseUntil && `Expires in ${left(client.leaseUntil)}, unless the client renews it`],
 ];
 

@@ -3,7 +3,7 @@ import { html, nothing } from './lit.js';
 import { axis, ticks } from './axis.js';
 import { clientName, host } from './clients.js';
 import { count, counted, duration, moment, now, stamp } from './format.js';
-import { historyTable, result } from './history.js';
+import { historyTable, isAfterHold, result } from './history.js';
 import { placed } from './parts.js';
 import { requestedName } from './requests.js';
 import { changed } from './state.js';
@@ -83,11 +83,12 @@ function bars(spans, holders, waiters, until) {
       const { text, isBad } = result(span);
       return { ...span, kind: span.refusal === 'busy' ? 'skipped' : span.kind, from: Date.parse(span.since), until: Date.parse(span.until), state: text, isOpen: false, isBad };
     }),
-    ...holders.map((holder) => (holder.client?.keptUntil ? open(holder, 'kept', 'Still kept') : open(holder, 'hold', 'Still held'))),
+    ...holders.map((holder) => (holder.client?.stoppingUntil ? open(holder, 'stopping', 'Still stopping')
+      : holder.client?.keptUntil ? open(holder, 'kept', 'Still kept') : open(holder, 'hold', 'Still held'))),
     ...waiters.map((waiter) => open(waiter, 'wait', 'Still waiting')),
   ];
-  // The server reports a kept lock as starting at its grant. Start its bar where the client's own hold ends instead.
-  for (const kept of all.filter((bar) => bar.kind === 'kept')) {
+  // The server reports a kept or stopping lock as starting at its grant. Start its bar where the client's own hold ends instead.
+  for (const kept of all.filter(isAfterHold)) {
     const hold = all.find((bar) => bar.kind === 'hold' && !bar.isOpen && bar.name === kept.name && Math.abs(bar.from - kept.from) <= TOLERANCE_MILLIS);
     kept.from = Math.min(kept.until, hold?.until ?? kept.from);
   }
@@ -143,6 +144,7 @@ function chart(all, from, until, completeSince) {
     <div class="lane"><span></span>${axis(marks, isNarrow ? 4 : 3)}</div></div>
     <ul class="legend" aria-hidden="true"><li><span class="span hold"></span>Held</li><li><span class="span wait"></span>Waiting</li>
       ${all.some((bar) => bar.kind === 'kept') ? html`<li><span class="span kept"></span>Kept after release</li>` : nothing}
+      ${all.some((bar) => bar.kind === 'stopping') ? html`<li><span class="span stopping"></span>Stopping</li>` : nothing}
       ${all.some((bar) => bar.kind === 'skipped') ? html`<li><span class="span skipped"></span>Skipped</li>` : nothing}
       ${all.some((bar) => bar.isBad) ? html`<li><span class="span wait failed"></span>Refused or lost</li>` : nothing}
       ${completeSince > from ? html`<li><span class="span unknown"></span>Record incomplete</li>` : nothing}</ul>
@@ -150,7 +152,7 @@ function chart(all, from, until, completeSince) {
 }
 
 /** @param {Bar} bar */
-const label = ({ kind, reason, client }) => (kind === 'kept' ? 'kept' : visible(reason ?? client?.command ?? client?.process ?? ''));
+const label = ({ kind, reason, client }) => (isAfterHold({ kind }) ? kind : visible(reason ?? client?.command ?? client?.process ?? ''));
 
 /** @param {Bar} bar */
 const describe = (bar) => [

@@ -56,6 +56,11 @@ public record Claim(
         return !requestedName().equals(lock.name());
     }
 
+    /** Whether the holder has lost this lock, which stays in place until the holder has stopped. */
+    public boolean isStopping() {
+        return client != null && client.isStopping();
+    }
+
     public RequestView.Id requestId() {
         return new RequestView.Id(lock.session(), lock.request());
     }
@@ -68,13 +73,14 @@ public record Claim(
     /**
      * A session and its client.
      *
-     * @param untilMicros time at which the lease expires if it is not renewed, or at which a kept lock becomes free, in
-     *     microseconds since the epoch; null for other sessions
+     * @param untilMicros time at which the lease expires if it is not renewed, or at which a kept or stopping lock
+     *     becomes free, in microseconds since the epoch; null for other sessions
+     * @param isStopping whether the session only keeps a lost lock until its holder has stopped
      */
     public record SessionClient(
-            SessionId session, SessionInfo info, @Nullable Long untilMicros, boolean isAbsent) {
+            SessionId session, SessionInfo info, @Nullable Long untilMicros, boolean isAbsent, boolean isStopping) {
         public SessionClient(SessionId session, SessionInfo info, @Nullable Long untilMicros) {
-            this(session, info, untilMicros, false);
+            this(session, info, untilMicros, false, false);
         }
 
         /** Returns the client, or null if the session is not on the page. */
@@ -86,14 +92,15 @@ public record Claim(
                             session,
                             info,
                             untilMicros(page, session),
-                            page.absent().containsKey(session));
+                            page.absent().containsKey(session),
+                            page.stopping().contains(session));
         }
 
         /**
          * Computes {@link #untilMicros()} from the remaining time of the lease. Leases run on monotonic time, so the
          * result is accurate only to about a second, and it shifts when the wall clock is changed.
          */
-        public static @Nullable Long untilMicros(LockPage page, SessionId session) {
+        private static @Nullable Long untilMicros(LockPage page, SessionId session) {
             Long leftMicros = page.leases().getOrDefault(session, page.absent().get(session));
             return leftMicros == null ? null : page.view().atMicros() + leftMicros;
         }
@@ -103,7 +110,11 @@ public record Claim(
         }
 
         public @Nullable String keptUntil() {
-            return session.isKept() ? until() : null;
+            return session.isKept() && !isStopping ? until() : null;
+        }
+
+        public @Nullable String stoppingUntil() {
+            return isStopping ? until() : null;
         }
 
         public @Nullable String promisedUntil() {

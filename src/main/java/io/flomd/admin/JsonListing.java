@@ -126,6 +126,7 @@ final class JsonListing implements BiFunction<LockPages.Page, Boolean, String> {
         writeIfPresent("leaseUntil", who.leaseUntil());
         writeIfPresent("promisedUntil", who.promisedUntil());
         writeIfPresent("keptUntil", who.keptUntil());
+        writeIfPresent("stoppingUntil", who.stoppingUntil());
         out.writeEndObject();
     }
 

@@ -72,6 +72,8 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
     private static String stateOf(Claim holder) {
         if (holder.isProvisional()) {
             return "waits";
+        } else if (holder.isStopping()) {
+            return "stopping";
         }
         return holder.lock().session().isKept() ? "kept" : "holds";
     }
@@ -109,7 +111,7 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
 
     /**
      * Returns the text of the process column: the client's process name, the purpose of its request, and the remaining
-     * time if it has a lease or a kept lock.
+     * time if it has a lease, or a kept or stopping lock.
      */
     private static @Nullable String process(SessionClient client, LockPages.Page report, Claim claim) {
         AcquireOptions options = claim.lock().options();
@@ -126,10 +128,12 @@ final class TextListing implements BiFunction<LockPages.Page, Boolean, String> {
         if (untilMicros == null) {
             return name;
         }
-        String left = left(Math.max(0, untilMicros - report.atMicros()) / 1_000_000);
+        long leftMicros = Math.max(0, untilMicros - report.atMicros());
+        // The time of a stopping lock is an upper bound, so it is rounded up.
+        String left = left((leftMicros + (client.isStopping() ? 999_999 : 0)) / 1_000_000);
         return (name == null ? "" : name + " ")
                 + (client.session().isKept()
-                        ? "(free in " + left + ")"
+                        ? (client.isStopping() ? "(free within " : "(free in ") + left + ")"
                         : (client.isAbsent() ? "(not returned, " : "(lease, ") + left + " left)");
     }
 

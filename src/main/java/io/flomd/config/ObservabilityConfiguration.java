@@ -54,6 +54,7 @@ class ObservabilityConfiguration {
         meters.gauge(
                 LockMeters.PROMISES_REMAINING,
                 () -> engine.query(LockTable::absence).longestMicros() / MICROS);
+        meters.gauge(LockMeters.HOLDERS_STOPPING, () -> engine.query(LockTable::stoppingLocks));
         return new LockTableGauges(meters, engine::counts, clock, System::nanoTime);
     }
 

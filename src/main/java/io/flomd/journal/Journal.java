@@ -15,6 +15,7 @@ import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableCounts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,14 +60,9 @@ public final class Journal {
     /** Resources that have changed since the last call of {@link #changedResources}; null if changes were missed. */
     private @Nullable Set<ResourceName> changed;
 
-    private final Map<SessionId, SessionInfo> clients = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<SessionId, SessionInfo> eldest) {
-            return size() > MAX_CLIENTS;
-        }
-    };
+    private final Map<SessionId, SessionInfo> clients = bySession();
+    /** The internal sessions of stopping locks. Their effects do not differ from those of kept locks. */
+    private final Set<SessionId> stopping = Collections.newSetFromMap(bySession());
 
     /**
      * @param counts returns the current counts of the lock table
@@ -91,6 +87,18 @@ public final class Journal {
         this.timelines = new Timelines(maxEvents, clock.nowMicros(), onLimit);
         this.spans = new SpanRecorder(timelines::add, () -> onLimit.accept(TimelineLimit.OPEN_REQUESTS));
         this.stats = new StatsAggregator(clock.nowMicros());
+    }
+
+    /** Returns a map that drops its least recently used session above {@link #MAX_CLIENTS}. */
+    private static <V> Map<SessionId, V> bySession() {
+        return new LinkedHashMap<>(16, 0.75f, true) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<SessionId, V> eldest) {
+                return size() > MAX_CLIENTS;
+            }
+        };
     }
 
     /** Reads all commands that the engine has applied since the last call. */
@@ -177,7 +185,8 @@ public final class Journal {
             lostLocks.add(effect, client, loss);
         }
         HoldEnds.Cause cause = ends.causeOf(effect);
-        OpenRequests.Request request = spans.record(command, effect, client, cause);
+        Span.Kind hold = kindOfHold(session);
+        OpenRequests.Request request = spans.record(command, effect, client, cause, hold);
         // Skip effects that only summarize other effects. Nothing is lost, because each lock of a compound request also
         // has effects of its own.
         if (effect instanceof LockEffect.LeaseReply
@@ -187,8 +196,9 @@ public final class Journal {
             return;
         } else if (effect instanceof LockEffect.SessionEnded ended) {
             clients.remove(ended.session());
-        } else if (effect instanceof LockEffect.Kept kept && client != null) {
-            clients.put(kept.keeper(), client);
+            stopping.remove(ended.session());
+        } else if (effect instanceof LockEffect.Kept kept) {
+            trackKeeper(kept, client);
         }
         if (effect instanceof LockEffect.Granted granted) {
             stats.granted(granted.immediate() ? -1 : granted.waitedMicros());
@@ -203,6 +213,11 @@ public final class Journal {
             Span.Origin origin = request == null || resource == null ? Span.Origin.PLAIN : request.origin(resource);
             ResourceName requested =
                     request != null && resource != null && origin.isChild() ? request.requested(resource) : null;
+            if (hold == Span.Kind.STOPPING && effect instanceof LockEffect.Released freed) {
+                add(new JournalEvent.OfStop(
+                        recent.end(), atMicros, freed.session(), client, freed.resource(), freed.mode(), requested));
+                return;
+            }
             add(new JournalEvent.OfTable(
                     recent.end(),
                     atMicros,
@@ -213,6 +228,22 @@ public final class Journal {
                     requested,
                     cause == null ? null : cause.end()));
         }
+    }
+
+    private void trackKeeper(LockEffect.Kept kept, @Nullable SessionInfo client) {
+        if (client != null) {
+            clients.put(kept.keeper(), client);
+        }
+        if (kept.isStopping()) {
+            stopping.add(kept.keeper());
+        }
+    }
+
+    private Span.Kind kindOfHold(@Nullable SessionId session) {
+        if (session == null || !session.isKept()) {
+            return Span.Kind.HOLD;
+        }
+        return stopping.contains(session) ? Span.Kind.STOPPING : Span.Kind.KEPT;
     }
 
     /**

@@ -66,6 +66,23 @@ public sealed interface JournalEvent {
             implements JournalEvent {}
 
     /**
+     * A stopping lock has become free. An earlier event has recorded the loss.
+     *
+     * @param session the internal session that kept the lock
+     * @param client the former holder; null if it is no longer known
+     * @param requested as in {@link OfTable}
+     */
+    record OfStop(
+            long id,
+            long atMicros,
+            SessionId session,
+            @Nullable SessionInfo client,
+            ResourceName resource,
+            LockMode mode,
+            @Nullable ResourceName requested)
+            implements JournalEvent {}
+
+    /**
      * An operator's action on the service.
      *
      * @param kind type of the event, such as {@code draining}

@@ -39,7 +39,9 @@ public record Span(
          * A lock that was kept after its client released it. The span starts at the grant, so it includes the client's
          * hold.
          */
-        KEPT
+        KEPT,
+        /** A lost lock that stayed in place while its holder stopped. The span also starts at the grant. */
+        STOPPING
     }
 
     public enum End {

@@ -99,10 +99,16 @@ final class SpanRecorder {
 
     /**
      * Records the effect. Returns the request that it belongs to, or null if no details of that request are remembered.
+     *
+     * @param hold the kind of span if the effect ends a hold
      */
     @Nullable
     Request record(
-            LockCommand command, LockEffect effect, @Nullable SessionInfo client, HoldEnds.@Nullable Cause cause) {
+            LockCommand command,
+            LockEffect effect,
+            @Nullable SessionInfo client,
+            HoldEnds.@Nullable Cause cause,
+            Kind hold) {
         SessionId session = effect.session();
         ResourceName filed = effect.resource();
         if (effect instanceof LockEffect.SessionEnded ended) {
@@ -113,7 +119,7 @@ final class SpanRecorder {
         }
         long number = numberOf(effect);
         Request request = requests.find(session, number);
-        new LockChange(session, number, filed, client, request).record(command, effect, cause);
+        new LockChange(session, number, filed, client, request).record(command, effect, cause, hold);
         return request;
     }
 
@@ -151,16 +157,16 @@ final class SpanRecorder {
             this.request = request;
         }
 
-        void record(LockCommand command, LockEffect effect, HoldEnds.@Nullable Cause cause) {
+        void record(LockCommand command, LockEffect effect, HoldEnds.@Nullable Cause cause, Kind hold) {
             if (effect instanceof LockEffect.Granted granted) {
                 onGranted(granted);
             } else if (effect instanceof LockEffect.Released released) {
-                endHold(Objects.requireNonNull(cause), End.RELEASED, released.mode(), released.heldMicros());
+                endHold(hold, Objects.requireNonNull(cause), End.RELEASED, released.mode(), released.heldMicros());
             } else if (effect instanceof LockEffect.Kept kept) {
                 if (request != null) {
                     requests.add(kept.keeper(), kept.keeper().counter(), request.keeping(filed));
                 }
-                endHold(Objects.requireNonNull(cause), End.KEPT, kept.mode(), kept.heldMicros());
+                endHold(hold, Objects.requireNonNull(cause), End.KEPT, kept.mode(), kept.heldMicros());
             } else if (effect instanceof LockEffect.Refused refused) {
                 refusal = refused.refusal();
                 details = refused.reason();
@@ -202,7 +208,7 @@ final class SpanRecorder {
             }
         }
 
-        private void endHold(HoldEnds.Cause cause, End usual, LockMode mode, long heldMicros) {
+        private void endHold(Kind kind, HoldEnds.Cause cause, End usual, LockMode mode, long heldMicros) {
             boolean isUnused = cause.end() == HoldEnd.UNUSED;
             details = cause.details();
             End end = switch (cause.end()) {
@@ -215,7 +221,7 @@ final class SpanRecorder {
                 case DISCONNECTED -> End.DISCONNECTED;
                 case NODE_LOST -> End.NODE_LOST;
             };
-            add(session.isKept() ? Kind.KEPT : Kind.HOLD, end, mode, heldMicros);
+            add(kind, end, mode, heldMicros);
             if (request != null && !isUnused && --request.held == 0) {
                 forget();
             }

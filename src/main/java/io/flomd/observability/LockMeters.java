@@ -18,19 +18,20 @@ public enum LockMeters implements MeterDocumentation {
             Tag.TYPE,
             Tag.MODE,
             Tag.OUTCOME),
-    HOLDERS("flom.holders", GAUGE, "Locks currently held", Tag.TYPE, Tag.MODE),
+    HOLDERS("flom.holders", GAUGE, "Locks currently held, including kept and stopping locks", Tag.TYPE, Tag.MODE),
+    HOLDERS_STOPPING("flom.holders.stopping", GAUGE, "Lost locks that stay in place until their holders have stopped"),
     WAITERS("flom.waiters", GAUGE, "Requests waiting for a lock or for a resource to be created", Tag.TYPE, Tag.MODE),
     OLDEST_WAITER("flom.waiters.oldest", GAUGE, "seconds", "Age of the oldest waiting request, or 0 if there is none"),
     OLDEST_HOLDER(
             "flom.holders.oldest",
             GAUGE,
             "seconds",
-            "Age of the oldest held lock, excluding kept locks, or 0 if there is none (sampled)"),
+            "Age of the oldest held lock, excluding kept and stopping locks, or 0 if there is none (sampled)"),
     OLDEST_WORK(
             "flom.holders.working.oldest",
             GAUGE,
             "seconds",
-            "Age of the oldest held lock, excluding kept locks and leaders, or 0 if there is none (sampled)"),
+            "Age of the oldest held lock, excluding leaders and kept and stopping locks, or 0 if there is none (sampled)"),
     OLDEST_BLOCKED(
             "flom.waiters.blocked.oldest",
             GAUGE,

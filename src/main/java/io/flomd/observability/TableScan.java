@@ -40,7 +40,7 @@ final class TableScan {
                 queue = 0;
                 blockedQueue = 0;
             }
-            resource.holders().forEach(this::addHolder);
+            resource.holders().forEach(holder -> addHolder(holder, page));
             for (LockView.Waiter waiter : resource.waiters()) {
                 longestQueue = Math.max(longestQueue, ++queue);
                 if (!isStandby(waiter) && !jobs.awaitsOutcome(waiter.session(), namesOf(waiter, page))) {
@@ -54,9 +54,13 @@ final class TableScan {
         }
     }
 
-    private void addHolder(LockView.Holder holder) {
-        // A kept lock has no client that could hang, and it becomes free by itself.
+    private void addHolder(LockView.Holder holder, LockPage page) {
+        // A kept or stopping lock has no client that could hang, and it becomes free by itself.
         if (holder.session().isKept()) {
+            if (isCandidate(holder.options()) && page.stopping().contains(holder.session())) {
+                // The other candidates still stand by while the former leader stops.
+                led.add(holder.name());
+            }
             return;
         }
         oldestHoldMicros = Math.min(oldestHoldMicros, holder.sinceMicros());

@@ -141,8 +141,8 @@ class LockScenariosTest {
         await().until(() -> flom("--show", "/terminal").out().contains(" waits "));
         assertThat(OptionRun.of(home, environment, List.of("--release", "/terminal", "--reason=test"))
                         .out())
-                .containsPattern("^Released /terminal, which \\S+@\\S+ sh\\[\\d+] had held for \\w+\\.\n")
-                .containsPattern("\nIt is now held by \\S+@\\S+ env\\[\\d+]\\.\n");
+                .containsPattern("^Revoked /terminal, which \\S+@\\S+ sh\\[\\d+] had held for \\w+\\.\n")
+                .contains("\nIt passes on once its holder has stopped, at the latest after 7s.\n");
         Files.createFile(next);
         assertThat(waiter.get(60, TimeUnit.SECONDS).exitStatus()).isZero();
         assertThat(job.run().get(60, TimeUnit.SECONDS).exitStatus()).isEqualTo(99);

@@ -208,6 +208,7 @@ final class OptionProbes {
         add(MINE, " --show", Scene.FREE, http("?process="));
         add(WATCH, " --show", Scene.FREE, prints("\u001b[H"));
         add(RELEASE, "=17 --reason=why", Scene.FREE, http("DELETE /api/v1/locks/17"));
+        add(Options.NOW, " --release=17 --reason=why", Scene.FREE, http("&now=true"));
         add(Options.FORGET, "=old --reason=why", Scene.FREE, http("DELETE /api/v1/jobs/old"));
         add(CONSOLE, "", Scene.FREE, prints("/#token="));
         add(QUIESCE_EXIT, "", Scene.NO_SERVER, prints("quiesce shutdown"));

@@ -125,6 +125,60 @@ class OperatorIT extends ConsoleFixture {
         assertThat(holder).hasCount(0);
     }
 
+    @Test
+    void operatorSeesRevokedLockStoppingAndCanFreeItAtOnce() throws IOException {
+        service().stateStopTime(service().client("anna@web1 slow.sh[1]", "/slow"));
+        service().client("bob@web2 waits.sh[2]", "/slow");
+        Page page = openAsOperator("#/resource?name=/slow");
+        assertThat(button(page, "Operator")).isVisible();
+        button(page, "Release the lock").click();
+        Locator dialog = page.getByRole(AriaRole.DIALOG);
+        assertThat(dialog).containsText("passes on once the client has stopped, at the latest after 10 min");
+        assertThat(dialog.getByLabel("Granted next")).containsText("waits.sh[2]");
+        page.getByLabel("Reason").fill("it hangs");
+        button(page, "Release lock").click();
+        assertThat(page.getByText("Revoked. The lock passes on")).isVisible();
+        Locator holder = page.locator("section[aria-label='Held by'] tbody td:first-child");
+        assertThat(holder).containsText(Pattern.compile("stopping, .* left"));
+        assertThat(page.locator(".timeline .stopping")).hasCount(1);
+        assertThat(page.locator("body")).not().containsText(Pattern.compile("kept", Pattern.CASE_INSENSITIVE));
+        assertThat(service().gauge("flom.holders.stopping")).isOne();
+
+        button(page, "Release the lock").click();
+        assertThat(dialog).containsText("The client has already lost this lock");
+        assertThat(seriousFindings(page)).isEmpty();
+        page.getByLabel("Reason").fill("its host is dead");
+        page.getByLabel("Do not wait for the client to stop").check();
+        button(page, "Release lock").click();
+        assertThat(holder).containsText("waits.sh[2]");
+        assertThat(page.getByLabel("History")).containsText("Freed while stopping");
+        assertThat(service().gauge("flom.holders.stopping")).isZero();
+    }
+
+    @Test
+    void reservationThatTakesOverBeginsOnceTheHolderHasStopped() {
+        service().stateStopTime(service().client("anna@web1 slow.sh[1]", "/taken"));
+        Page page = openAsOperator("#/resource?name=/taken");
+        reserve(page, "repairs");
+        page.getByLabel("Revoke the lock from its current holders").check();
+        button(page, "Reserve lock").click();
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("begins once the former holders have stopped");
+        button(page, "Close").click();
+
+        Locator holder = page.locator("section[aria-label='Held by'] tbody td:first-child");
+        for (String state : List.of("stopping", "repairs")) {
+            assertThat(holder).containsText(state);
+            holder.getByRole(AriaRole.LINK).click();
+            button(page, "End session…").click();
+            page.getByLabel("Reason").fill("its host is dead");
+            page.getByLabel("Do not wait for the client to stop").check();
+            page.locator("dialog button.danger").click();
+            assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
+            page.navigate(service().page("#/resource?name=/taken"));
+        }
+        assertThat(holder).hasCount(0);
+    }
+
     private static void reserve(Page page, String reason) {
         assertThat(button(page, "Operator")).isVisible();
         button(page, "Reserve…").click();

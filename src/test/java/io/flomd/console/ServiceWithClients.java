@@ -9,6 +9,8 @@ import io.flomd.resource.ResourceName;
 import io.flomd.server.FlomServer;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -121,6 +123,16 @@ final class ServiceWithClients implements AutoCloseable {
             acquire(session, resource);
         }
         return session;
+    }
+
+    /** Gives a session more time to stop than any test takes. */
+    void stateStopTime(LockSession session) {
+        service.getBean(LockEngine.class).stateStopTime(session.id(), new StopTime(StopTime.MAX_MICROS, true));
+    }
+
+    /** Returns the value of a gauge without tags. */
+    double gauge(String name) {
+        return service.getBean(MeterRegistry.class).get(name).gauge().value();
     }
 
     static void acquire(LockSession session, String resource) {

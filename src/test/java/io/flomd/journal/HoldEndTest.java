@@ -21,7 +21,9 @@ import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import io.flomd.table.model.TableLimit;
+import io.flomd.table.model.ViewQuery;
 import io.flomd.table.timestamp.TableZone;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
@@ -139,5 +141,37 @@ class HoldEndTest {
         } else {
             await().untilAsserted(() -> assertThat(output).contains(line + loss));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DISCONNECTED, false", "DISCONNECTED, true", "REVOKED, false", "REVOKED, true"})
+    void lossOfAStoppingLockCountsOnceWithItsCause(HoldEnd end, boolean isFreedByOperator) {
+        apply(
+                new LockCommand.OpenSession(CONNECTION, 0, CLIENT),
+                new LockCommand.StateStopTime(CONNECTION, 0, new StopTime(TTL, true)));
+        provoke(end);
+        assertThat(table.stoppingLocks()).isOne();
+        SessionId keeper = table.view(ViewQuery.all(2)).stopping().iterator().next();
+
+        apply(
+                isFreedByOperator
+                        ? new LockCommand.RevokeSession(keeper, 0, "dead", true)
+                        : new LockCommand.Tick(0, TTL, true));
+
+        assertThat(table.stoppingLocks()).isZero();
+        assertThat(journal.eventsFrom(0, 100).stream()
+                        .map(event -> event instanceof JournalEvent.OfTable effect ? effect.end() : null)
+                        .filter(Objects::nonNull))
+                .containsExactly(end);
+        assertThat(journal.timeline(NAME, 100).spans())
+                .extracting(Span::kind)
+                .containsExactlyInAnyOrder(Span.Kind.HOLD, Span.Kind.STOPPING);
+        assertThat(registry.get("flom.holds.lost")
+                        .tag("type", "simple")
+                        .counter()
+                        .count())
+                .isOne();
+        assertThat(registry.get("flom.hold").tag("type", "simple").timer().count())
+                .isOne();
     }
 }

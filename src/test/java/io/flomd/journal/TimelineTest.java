@@ -186,7 +186,7 @@ class TimelineTest {
                         .toList();
                 recorder.begin(command, effects);
                 effects.forEach(effect -> recorder.record(
-                        command, effect, null, HoldEnds.in(effects).causeOf(effect)));
+                        command, effect, null, HoldEnds.in(effects).causeOf(effect), Span.Kind.HOLD));
                 recorder.end();
                 seen.noteIf(recorder.openRequests() > 0, "an open request");
             }

@@ -4,9 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.cli.CommandRun;
+import io.flomd.engine.LockSession;
+import io.flomd.resource.LockMode;
+import io.flomd.resource.LockReasons;
+import io.flomd.resource.ResourceName;
 import io.flomd.server.TestServer;
+import io.flomd.table.model.AcquireOptions;
+import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.LockPage;
+import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.model.ViewQuery;
 import java.io.IOException;
@@ -19,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,5 +92,24 @@ class TableScanTest {
         assertThat(scan.longestBlockedQueue).isEqualTo(isBlocked ? 1 : 0);
         assertThat(scan.oldestHoldMicros).isLessThan(Long.MAX_VALUE);
         assertThat(scan.oldestWorkMicros).isEqualTo(holder.contains("leader") ? Long.MAX_VALUE : scan.oldestHoldMicros);
+    }
+
+    @Test
+    void candidateStandsByWhileTheFormerLeaderStops() {
+        AcquireOptions election = new AcquireOptions(0, null, null, LockReasons.ELECTION, false);
+        AcquireRequest request =
+                new AcquireRequest(ResourceName.of("/a"), LockMode.EX, 0, true, true, 0, null, election, null);
+        SessionInfo client = new SessionInfo("tcp", "192.0.2.1:1", null, 0);
+        LockSession leader = server.engine.open(client, effect -> {});
+        server.engine.stateStopTime(leader.id(), new StopTime(StopTime.MAX_MICROS, true));
+        leader.acquire(request);
+        server.engine.open(client, effect -> {}).acquire(request);
+
+        leader.close();
+
+        TableScan scan = scan();
+        assertThat(scan.longestQueue).isOne();
+        assertThat(scan.longestBlockedQueue).isZero();
+        assertThat(scan.oldestHoldMicros).isEqualTo(Long.MAX_VALUE);
     }
 }

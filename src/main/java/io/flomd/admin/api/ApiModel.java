@@ -23,6 +23,8 @@ final class ApiModel {
      * @param leaseUntil time at which the lease expires if it is not renewed; absent in events and lists of resources,
      *     where it would be outdated
      * @param keptUntil time at which a kept lock becomes free
+     * @param stoppingUntil present if the client has lost the lock and has time to stop. The lock becomes free once the
+     *     client has stopped, at the latest at this time
      * @param promisedUntil time until which the jobs of a client that has not returned after a restart may still run
      */
     record Client(
@@ -37,6 +39,7 @@ final class ApiModel {
             @Nullable Long pid,
             @Nullable String leaseUntil,
             @Nullable String keptUntil,
+            @Nullable String stoppingUntil,
             @Nullable String promisedUntil) {}
 
     /**
@@ -248,8 +251,9 @@ final class ApiModel {
     /**
      * An event of the journal.
      *
-     * @param kind granted, downgraded, released, kept, expired, waiting, wait-ended, refused, revoked, resource-created
-     *     or resource-removed; for events of the service draining or cluster-changed
+     * @param kind granted, downgraded, released, kept, stopped, expired, waiting, wait-ended, refused, revoked,
+     *     resource-created or resource-removed; for events of the service draining or cluster-changed. If the client of
+     *     a released event has stoppingUntil, the lock stays in place until a stopped event follows
      * @param resource absent for events of the service, or of a whole lease or session
      * @param details explanation for the user, for example which request has replaced a refused one
      * @param priority priority of the request. Priority and group are present only in the first event of a request
@@ -309,7 +313,7 @@ final class ApiModel {
     /**
      * A lock that an operator may revoke.
      *
-     * @param wouldBeNext waiters that are certain to get the lock if it is released now
+     * @param wouldBeNext waiters that are certain to get the lock if it is released now, once its holder has stopped
      * @param othersPossible true if the outcome is unknown, so that other waiters may get the lock
      * @param outcome everything that the release would do now; absent if too many locks and requests are involved
      */
@@ -320,9 +324,24 @@ final class ApiModel {
             boolean othersPossible,
             ConsoleModel.@Nullable Outcome outcome) {}
 
-    record ReleasedGrant(Holder released, List<Waiter> next) {}
+    /**
+     * A lock that an operator has revoked.
+     *
+     * @param next waiters that were granted a lock at once
+     * @param stoppingMillis the longest time for which the lock stays in place while its holder stops; absent if the
+     *     lock is free
+     */
+    record ReleasedGrant(
+            Holder released, List<Waiter> next, @Nullable Long stoppingMillis) {}
 
-    record EndedSession(String session, int released) {}
+    /**
+     * A session that an operator has ended.
+     *
+     * @param released number of locks that the session has lost, including those that are stopping
+     * @param stoppingMillis as in {@link ReleasedGrant}
+     */
+    record EndedSession(
+            String session, int released, @Nullable Long stoppingMillis) {}
 
     record Draining(boolean draining) {}
 

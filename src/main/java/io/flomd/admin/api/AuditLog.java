@@ -49,7 +49,9 @@ record AuditLog(
      */
     private static final SessionInfo NEW_HOLDER = new SessionInfo("", "unknown address", null, 0);
 
-    void released(Caller caller, Claim lock, String reason) {
+    /** @param stopTime the longest time for which the lock stays in place; zero if it is free */
+    void released(Claim lock, Revocation asked, Duration stopTime) {
+        Caller caller = asked.caller();
         LockView.Holder holder = lock.lock();
         SessionInfo client = Objects.requireNonNull(lock.client()).info();
         listener.accept(HttpEvent.CHANGED_LOCK);
@@ -57,28 +59,38 @@ record AuditLog(
                 .addKeyValue("operator", caller.name())
                 .addKeyValue("resource", EscapedText.of(holder.name().text()))
                 .log(
-                        "{} at {} released {} with token {} of session {} at {}: {}",
+                        "{} at {} released {} with token {} of session {} at {}: {}{}",
                         caller.name(),
                         caller.address(),
                         holder.name().text(),
                         holder.token(),
                         holder.session(),
                         client.peerAddress(),
-                        reason);
+                        asked.reason(),
+                        stopRemark(asked, stopTime));
     }
 
-    void ended(Caller caller, SessionId session, int released, String reason) {
+    void ended(SessionId session, int released, Revocation asked, Duration stopTime) {
+        Caller caller = asked.caller();
         listener.accept(HttpEvent.CHANGED_SESSION);
         LOG.atWarn()
                 .addKeyValue("operator", caller.name())
                 .addKeyValue("session", session)
                 .log(
-                        "{} at {} ended session {} with {} locks: {}",
+                        "{} at {} ended session {} with {} locks: {}{}",
                         caller.name(),
                         caller.address(),
                         session,
                         released,
-                        reason);
+                        asked.reason(),
+                        stopRemark(asked, stopTime));
+    }
+
+    private static String stopRemark(Revocation asked, Duration stopTime) {
+        if (asked.isImmediate()) {
+            return " (at once, without time to stop)";
+        }
+        return stopTime.isZero() ? "" : " (stopping for at most " + StopTimes.text(stopTime) + ")";
     }
 
     void forgetsJob(Caller caller, ResourceName job, String reason) {
@@ -145,10 +157,14 @@ record AuditLog(
                 .publishOn(worker)
                 .timeout(TAKE_OVER_TIMEOUT, Mono.empty(), worker)
                 .doFinally(over -> revocations.forget(done))
-                .subscribe(effects -> effects.stream()
-                        .filter(LockEffect.Revoked.class::isInstance)
-                        .map(effect -> holder((LockEffect.Revoked) effect, holders))
-                        .forEach(holder -> released(caller, holder, reason)));
+                .subscribe(effects -> {
+                    Revocation asked = new Revocation(caller, reason, false);
+                    Duration stopTime = StopTimes.begunBy(effects);
+                    effects.stream()
+                            .filter(LockEffect.Revoked.class::isInstance)
+                            .map(effect -> holder((LockEffect.Revoked) effect, holders))
+                            .forEach(holder -> released(holder, asked, stopTime));
+                });
     }
 
     private static Claim holder(LockEffect.Revoked revoked, List<Claim> holders) {

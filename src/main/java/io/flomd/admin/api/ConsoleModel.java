@@ -41,8 +41,10 @@ final class ConsoleModel {
     record Jobs(int count, String name) {}
 
     /**
-     * What the revocation of a lock would do now.
+     * What the revocation of a lock would do now. The lists describe the state after the holder has stopped.
      *
+     * @param stoppingMillis the longest time for which the lock stays in place while its holder stops, unless it is
+     *     revoked at once; absent if there is no such time
      * @param disconnects whether the holder's connection is closed
      * @param alsoReleased other locks that would be released too
      * @param granted waiters that get a lock, on any resource
@@ -51,6 +53,7 @@ final class ConsoleModel {
      * @param waiters requests that keep waiting for the same name, or for a path above or below it
      */
     record Outcome(
+            @Nullable Long stoppingMillis,
             boolean disconnects,
             Holders alsoReleased,
             Waiters granted,
@@ -83,7 +86,8 @@ final class ConsoleModel {
     /**
      * A wait or a hold that has ended.
      *
-     * @param kind wait, hold, or kept. A kept span also starts at the grant, so it includes the client's hold
+     * @param kind wait, hold, kept or stopping. A kept or stopping span also starts at the grant, so it includes the
+     *     client's hold
      * @param end how the span ended. For a wait: granted, refused or withdrawn. Otherwise: released, kept, revoked,
      *     expired, not-renewed, crashed, disconnected, node-lost, or unused if the request never got all its locks
      * @param name requested name

@@ -45,15 +45,20 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
     }
 
     static ApiModel.Client client(SessionClient client) {
-        return client(client.info(), client.leaseUntil(), client.keptUntil(), client.promisedUntil());
+        return client(
+                client.info(), client.leaseUntil(), client.keptUntil(), client.stoppingUntil(), client.promisedUntil());
     }
 
     static ApiModel.Client client(SessionInfo info) {
-        return client(info, null, null, null);
+        return client(info, null, null, null, null);
     }
 
     private static ApiModel.Client client(
-            SessionInfo info, @Nullable String leaseUntil, @Nullable String keptUntil, @Nullable String promisedUntil) {
+            SessionInfo info,
+            @Nullable String leaseUntil,
+            @Nullable String keptUntil,
+            @Nullable String stoppingUntil,
+            @Nullable String promisedUntil) {
         ClientProgram program = ClientProgram.of(info.process());
         return new ApiModel.Client(
                 info.transport(),
@@ -67,6 +72,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                 program == null ? null : program.pid(),
                 leaseUntil,
                 keptUntil,
+                stoppingUntil,
                 promisedUntil);
     }
 
@@ -225,6 +231,11 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
             writer.session = ofLease.session();
             writer.client = ofLease.client();
             writer.reason = "not-renewed";
+        } else if (event instanceof JournalEvent.OfStop ofStop) {
+            writer.is("stopped", ofStop.mode());
+            writer.session = ofStop.session();
+            writer.client = ofStop.client();
+            writer.requested = ofStop.requested();
         } else if (event instanceof JournalEvent.OfService ofService) {
             writer.kind = ofService.kind();
             writer.reason = ofService.reason();
@@ -244,6 +255,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
         private @Nullable Long heldMicros;
         private @Nullable SessionInfo client;
         private @Nullable String keptUntil;
+        private @Nullable String stoppingUntil;
         private @Nullable String reason;
         private @Nullable String details;
         private AcquireOptions options = AcquireOptions.NONE;
@@ -266,7 +278,7 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
                     ModelWriter.quantity(quantity),
                     element,
                     session == null ? null : session.toString(),
-                    client == null ? null : client(client, null, keptUntil, null),
+                    client == null ? null : client(client, null, keptUntil, stoppingUntil, null),
                     token == null ? null : token.toString(),
                     waitedMicros == null ? null : waitedMicros / 1000,
                     heldMicros == null ? null : heldMicros / 1000,
@@ -309,6 +321,11 @@ record ModelWriter(long nowMicros, @Nullable ResourceName asked) {
             } else if (effect instanceof LockEffect.Expired expired) {
                 is("expired", expired.mode());
                 reason = "time-over";
+            } else if (effect instanceof LockEffect.Kept lost && lost.isStopping()) {
+                // A loss is the same event whether or not the client has time to stop.
+                is("released", lost.mode());
+                stoppingUntil = ApiJson.time(event.atMicros() + lost.leftMicros());
+                heldMicros = lost.heldMicros();
             } else if (effect instanceof LockEffect.Kept kept) {
                 is("kept", kept.mode());
                 keptUntil = kept.leftMicros() == 0 ? null : ApiJson.time(event.atMicros() + kept.leftMicros());

@@ -16,10 +16,10 @@ import io.flomd.table.model.SessionId;
 import io.flomd.table.model.ViewQuery;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
+import io.flomd.web.ApiRequest;
 import io.flomd.web.ApiRoute;
 import io.flomd.web.HttpEvent;
 import io.flomd.web.ProblemType;
-import io.flomd.web.credential.Caller;
 import io.flomd.web.credential.Role;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Revokes locks and ends sessions, and shows in advance what a revocation would do. */
@@ -45,6 +46,8 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     static final ApiParameter<String> REASON = ApiParameter.text(
                     "reason", "The reason, for the log and for clients that lose a lock", 200)
             .asRequired();
+    private static final ApiParameter<Boolean> NOW = ApiParameter.choice(
+            "now", "Whether to free the locks at once, without time for their holder to stop", List.of(true, false));
 
     List<ApiRoute> routes() {
         return List.of(
@@ -56,28 +59,42 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                 ApiRoute.delete(
                                 "/locks/{token}",
                                 "releaseLock",
-                                "Revokes a lock and closes its holder's connection; the next waiter gets the lock")
+                                "Revokes a lock and closes its holder's connection; the next waiter gets the lock once the holder has stopped")
                         .problems(ProblemType.NO_SUCH_LOCK, ProblemType.NOT_CONFIRMED)
                         .role(Role.OPERATOR)
-                        .takes(TOKEN, REASON)
-                        .answersLater(
-                                ApiModel.ReleasedGrant.class,
-                                request -> release(request.get(TOKEN), request.get(REASON), request.caller())),
+                        .takes(TOKEN, REASON, NOW)
+                        .answersLater(ApiModel.ReleasedGrant.class, request -> {
+                            long token = request.get(TOKEN);
+                            Revocation asked = revocation(request);
+                            return release(find(token), asked);
+                        }),
                 ApiRoute.delete("/sessions/{id}", "endSession", "Ends a session with its locks and waiting requests")
                         .problems(ProblemType.NO_SUCH_SESSION, ProblemType.NOT_CONFIRMED)
                         .role(Role.OPERATOR)
-                        .takes(SessionHandlers.ID, REASON)
+                        .takes(SessionHandlers.ID, REASON, NOW)
                         .answersLater(
                                 ApiModel.EndedSession.class,
-                                request ->
-                                        end(request.get(SessionHandlers.ID), request.get(REASON), request.caller())));
+                                request -> end(request.get(SessionHandlers.ID), revocation(request))));
+    }
+
+    private static Revocation revocation(ApiRequest request) {
+        return new Revocation(
+                request.caller(), request.get(REASON), request.find(NOW).orElse(false));
+    }
+
+    private Claim find(long token) {
+        Claim found = search(token);
+        if (found == null) {
+            throw notHeld(token);
+        }
+        return found;
     }
 
     /**
-     * Finds the lock with this fencing token, and fails if no client holds it. The table is read page by page, so that
-     * lock clients are served between pages.
+     * Returns the lock with this fencing token, or null if there is none. The table is read page by page, so that lock
+     * clients are served between pages.
      */
-    private Claim find(long token) {
+    private @Nullable Claim search(long token) {
         Iterator<LockPage> pages = new TablePages(engine, ViewQuery.all(Overview.PAGE));
         while (pages.hasNext()) {
             LockPage page = pages.next();
@@ -89,7 +106,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                 }
             }
         }
-        throw notHeld(token);
+        return null;
     }
 
     private static ApiProblem notHeld(long token) {
@@ -120,11 +137,12 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         .map(waiter -> writer.waiter(waiter, preview.positions().get(waiter.lock()), null))
                         .toList(),
                 false,
-                outcome(preview, writer));
+                outcome(preview, StopTimes.leftOf(found, engine), writer));
     }
 
-    private static ConsoleModel.Outcome outcome(ReleasePreview preview, ModelWriter writer) {
+    private static ConsoleModel.Outcome outcome(ReleasePreview preview, Duration left, ModelWriter writer) {
         return new ConsoleModel.Outcome(
+                StopTimes.millis(StopTimes.longer(left, preview.stopTime())),
                 preview.disconnects(),
                 holders(preview.alsoReleased(), writer),
                 waiters(preview.granted(), writer),
@@ -148,46 +166,77 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         .toList());
     }
 
-    private Mono<ApiModel.ReleasedGrant> release(long token, String reason, Caller caller) {
-        Claim found = find(token);
+    private Mono<ApiModel.ReleasedGrant> release(Claim found, Revocation asked) {
         LockView.Holder holder = found.lock();
         ApiModel.Holder released = new ModelWriter(clock.nowMicros()).holder(found);
-        String signedReason = caller.signedReason(reason);
+        Duration left = asked.isImmediate() ? Duration.ZERO : StopTimes.leftOf(found, engine);
         CompletableFuture<List<LockEffect>> done =
-                audit.revocations().expect(holder.session(), holder.request(), signedReason);
-        engine.revoke(holder.session(), holder.name(), holder.request(), signedReason);
+                audit.revocations().expect(holder.session(), holder.request(), asked.signedReason());
+        engine.revoke(holder.session(), holder.name(), holder.request(), asked.signedReason(), asked.isImmediate());
         return confirmed(done, effects -> {
-            // If the lock belonged to a compound request that was still waiting, the effect is a refusal instead of a
-            // revocation.
-            if (effects.stream()
-                    .noneMatch(effect -> effect instanceof LockEffect.Revoked
-                            || (effect instanceof LockEffect.Refused refused
-                                    && refused.refusal() == Refusal.REVOKED))) {
+            if (revokesAny(effects)) {
+                Duration stopTime = StopTimes.longer(left, StopTimes.begunBy(effects));
+                audit.released(found, asked, stopTime);
+                return Mono.just(new ApiModel.ReleasedGrant(released, granted(effects), StopTimes.millis(stopTime)));
+            }
+            Claim current = search(holder.token());
+            if (current == null || !current.isStopping()) {
                 throw ApiProblem.of(
                         ProblemType.NO_SUCH_LOCK, "token", released.token(), "the lock has already been released");
+            } else if (asked.isImmediate() && !found.isStopping()) {
+                // The lock has moved to an internal session since it was found.
+                return release(current, asked);
             }
-            audit.released(caller, found, reason);
-            return new ApiModel.ReleasedGrant(released, granted(effects));
+            throw alreadyStopping(ProblemType.NO_SUCH_LOCK, current);
         });
     }
 
-    private Mono<ApiModel.EndedSession> end(SessionId id, String reason, Caller caller) {
-        String signedReason = caller.signedReason(reason);
-        CompletableFuture<List<LockEffect>> done = audit.revocations().expect(id, signedReason);
-        engine.revoke(id, signedReason);
+    /** If a lock belonged to a compound request that was still waiting, its effect is a refusal, not a revocation. */
+    private static boolean revokesAny(List<LockEffect> effects) {
+        return effects.stream()
+                .anyMatch(effect -> effect instanceof LockEffect.Revoked
+                        || (effect instanceof LockEffect.Refused refused && refused.refusal() == Refusal.REVOKED));
+    }
+
+    /** The problem has the type of a lock or session that has ended, because no client holds a stopping lock. */
+    private ApiProblem alreadyStopping(ProblemType type, Claim lock) {
+        return ApiProblem.because(
+                type,
+                "stopping",
+                "the lock is already stopping, and passes on once its holder has stopped, at the latest after "
+                        + StopTimes.text(StopTimes.leftOf(lock, engine))
+                        + "; if the holder's host is dead, free it at once with flom --release --now, or with now=true");
+    }
+
+    private Mono<ApiModel.EndedSession> end(SessionId id, Revocation asked) {
+        Claim kept = id.isKept() ? search(id.counter()) : null;
+        Duration left = kept == null || asked.isImmediate() ? Duration.ZERO : StopTimes.leftOf(kept, engine);
+        CompletableFuture<List<LockEffect>> done = audit.revocations().expect(id, asked.signedReason());
+        engine.revoke(id, asked.signedReason(), asked.isImmediate());
         return confirmed(done, effects -> {
-            if (effects.stream()
-                    .noneMatch(effect -> effect instanceof LockEffect.SessionEnded ended
-                            && ended.session().equals(id))) {
-                throw ApiProblem.of(ProblemType.NO_SUCH_SESSION, "id", id.toString(), "session " + id + " is not open");
+            boolean hasEnded = effects.stream()
+                    .anyMatch(effect -> effect instanceof LockEffect.SessionEnded ended
+                            && ended.session().equals(id));
+            // An internal session stays open while its lock or a child lock is stopping.
+            if (!hasEnded && !revokesAny(effects)) {
+                Claim current = kept == null ? null : search(id.counter());
+                throw current != null && current.isStopping()
+                        ? alreadyStopping(ProblemType.NO_SUCH_SESSION, current)
+                        : ApiProblem.of(
+                                ProblemType.NO_SUCH_SESSION, "id", id.toString(), "session " + id + " is not open");
             }
-            int released = (int) effects.stream()
-                    .filter(effect -> effect instanceof LockEffect.Released lock
-                            && lock.session().equals(id))
-                    .count();
-            audit.ended(caller, id, released, reason);
-            return new ApiModel.EndedSession(id.toString(), released);
+            int released = hasEnded ? endedHolds(id, effects) : 1;
+            Duration stopTime = StopTimes.longer(left, StopTimes.begunBy(effects));
+            audit.ended(id, released, asked, stopTime);
+            return Mono.just(new ApiModel.EndedSession(id.toString(), released, StopTimes.millis(stopTime)));
         });
+    }
+
+    private static int endedHolds(SessionId id, List<LockEffect> effects) {
+        return (int) effects.stream()
+                .filter(effect -> effect instanceof LockEffect.Released || effect instanceof LockEffect.Kept)
+                .filter(effect -> id.equals(effect.session()))
+                .count();
     }
 
     /**
@@ -196,7 +245,8 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
      *
      * @param response builds the response and writes the audit log
      */
-    private <T> Mono<T> confirmed(CompletableFuture<List<LockEffect>> done, Function<List<LockEffect>, T> response) {
+    private <T> Mono<T> confirmed(
+            CompletableFuture<List<LockEffect>> done, Function<List<LockEffect>, Mono<T>> response) {
         return Mono.fromFuture(done)
                 .publishOn(audit.worker())
                 .timeout(
@@ -207,7 +257,7 @@ record ReleaseHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                                         + " s; check whether the change was made")),
                         audit.worker())
                 .doFinally(over -> audit.revocations().forget(done))
-                .map(response)
+                .flatMap(response)
                 // Caching keeps the subscription alive, so the change is logged even if the operator disconnects.
                 .cache();
     }

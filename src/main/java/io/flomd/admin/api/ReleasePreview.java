@@ -11,6 +11,7 @@ import io.flomd.table.model.LockView;
 import io.flomd.table.model.RequestView;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.ViewQuery;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,8 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the revocation of a lock would do now. The preview applies the revocation to a {@linkplain TableExcerpt copy} of
- * the lock table, so it follows the same rules as a real revocation.
+ * the lock table, so it follows the same rules as a real revocation. The lists describe the state after the holder has
+ * stopped.
  *
+ * @param stopTime the longest stop time that the revocation begins, unless it is immediate
  * @param disconnects whether the server closes the holder's connection
  * @param alsoReleased other locks that end
  * @param granted waiting requests that get a lock, on any resource
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param positions current queue position of each waiter, starting at 1
  */
 record ReleasePreview(
+        Duration stopTime,
         boolean disconnects,
         List<Claim> alsoReleased,
         List<Claim> granted,
@@ -66,9 +70,11 @@ record ReleasePreview(
                         && holder.lock().session().equals(lock.session()))) {
             return null;
         }
+        // An immediate revocation reaches at once the state that an ordinary one reaches after its stop time.
+        Duration stopTime = StopTimes.begunBy(revoke(excerpt.restore(), lock, nowMicros, false));
         // The server disconnects a client whose simple (not compound) lock is revoked. This check must match the
         // behavior of EffectAnswers.
-        boolean disconnects = revoke(table, lock, nowMicros).stream()
+        boolean disconnects = revoke(table, lock, nowMicros, true).stream()
                 .anyMatch(effect -> effect instanceof LockEffect.Revoked revoked
                         && revoked.session().equals(lock.session())
                         && isConnection(lock.session()));
@@ -80,14 +86,16 @@ record ReleasePreview(
         for (int i = 0; i < MAX_COPIED && table.hasOverdueWork(); i++) {
             table.apply(new LockCommand.Tick(nowMicros));
         }
-        return compare(before, Contents.of(table), lock, disconnects);
+        return compare(before, Contents.of(table), lock, stopTime, disconnects);
     }
 
-    private static List<LockEffect> revoke(LockTable table, LockView.Holder lock, long nowMicros) {
-        return table.apply(new LockCommand.RevokeLock(lock.session(), lock.name(), lock.request(), nowMicros, ""));
+    private static List<LockEffect> revoke(LockTable table, LockView.Holder lock, long nowMicros, boolean immediately) {
+        return table.apply(
+                new LockCommand.RevokeLock(lock.session(), lock.name(), lock.request(), nowMicros, "", immediately));
     }
 
-    private static ReleasePreview compare(Contents before, Contents after, LockView.Holder lock, boolean disconnects) {
+    private static ReleasePreview compare(
+            Contents before, Contents after, LockView.Holder lock, Duration stopTime, boolean disconnects) {
         Set<Long> tokens = new HashSet<>();
         Set<RequestView.Id> requests = new HashSet<>();
         for (Claim holder : after.holders) {
@@ -106,6 +114,7 @@ record ReleasePreview(
         Set<Key> served = new HashSet<>();
         granted.forEach(waiter -> served.add(Key.of(waiter)));
         return new ReleasePreview(
+                stopTime,
                 disconnects,
                 select(
                         before.holders,

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -103,14 +104,9 @@ final class SessionOverview implements Overview<SessionOverview.Row> {
         boolean isOfLocks = pages.hasNext();
         SessionId before = last;
         LockPage page = isOfLocks ? pages.next() : engine.query(table -> table.leases(before, LEASES));
-        page.sessions()
-                .forEach((id, info) -> rows.computeIfAbsent(
-                        id,
-                        added -> new Row(new SessionClient(
-                                id,
-                                info,
-                                SessionClient.untilMicros(page, id),
-                                page.absent().containsKey(id)))));
+        for (SessionId id : page.sessions().keySet()) {
+            rows.computeIfAbsent(id, added -> new Row(Objects.requireNonNull(SessionClient.of(page, id))));
+        }
         for (LockView.Resource part : page.view().resources()) {
             part.holders().forEach(holder -> add(holder, page));
             part.waiters().forEach(waiter -> add(waiter, page));

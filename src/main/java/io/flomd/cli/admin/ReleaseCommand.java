@@ -4,6 +4,7 @@ import io.flomd.cli.options.CommandLine;
 import io.flomd.cli.options.CommandSettings;
 import io.flomd.cli.options.Options;
 import io.flomd.cli.service.LockListing.Entry;
+import io.flomd.cli.service.LockListing.State;
 import io.flomd.cli.service.ServiceHttp;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitStatus;
@@ -16,14 +17,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** {@code flom --release NAME|TOKEN --reason TEXT}: revokes a lock and closes the holder's connection. */
+/** {@code flom --release NAME|TOKEN --reason TEXT [--now]}: revokes a lock and closes the holder's connection. */
 public record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) {
     /** The problem type with which a read-only service rejects every change, even if the operator token is valid. */
     private static final String NO_CHANGES = ":no-changes";
 
     /**
-     * Revokes the lock, and prints what was released and who holds the lock now. The output is plain sentences on a
-     * terminal, and JSON otherwise.
+     * Revokes the lock, and prints what was released, and who holds the lock now or when it passes on. The output is
+     * plain sentences on a terminal, and JSON otherwise.
      */
     public int run() throws CommandFailure {
         String reason = line.text(Options.REASON);
@@ -32,7 +33,8 @@ public record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) 
                     "flom: --release requires --reason TEXT, which is sent to the holder and logged");
         }
         String path = "/api/v1/locks/" + HttpCall.encode(token(String.valueOf(line.text(Options.RELEASE))));
-        ServiceHttp.Answer answer = http.asOperator("DELETE", path + "?reason=" + HttpCall.encode(reason));
+        String query = "?reason=" + HttpCall.encode(reason) + (line.has(Options.NOW) ? "&now=true" : "");
+        ServiceHttp.Answer answer = http.asOperator("DELETE", path + query);
         requireChanged(answer);
         String text = answer.text();
         if (line.has(Options.JSON) || output.terminalWidth() == 0) {
@@ -63,6 +65,13 @@ public record ReleaseCommand(ServiceHttp http, CommandLine line, Output output) 
         if (!holders.stream().allMatch(Entry::isChild)) {
             // A reservation and its job can have the same name. Revoking the reservation ends both.
             holders = holders.stream().filter(holder -> !holder.isChild()).toList();
+        }
+        if (!line.has(Options.NOW) && !holders.isEmpty()) {
+            // Only --now changes a stopping lock. If there is no other, the server's answer says so.
+            List<Entry> running = holders.stream()
+                    .filter(holder -> holder.state() != State.STOPPING)
+                    .toList();
+            holders = running.isEmpty() ? holders.subList(0, 1) : running;
         }
         if (holders.isEmpty()) {
             throw CommandFailure.error("flom: --release: " + http.explainUnused(name));

@@ -125,7 +125,8 @@ public record ShowCommand(
     private int status(LockListing listing) {
         ExitCase found = ExitCase.FREE;
         for (Entry entry : listing.entries()) {
-            if (entry.state() == State.HELD) {
+            // The job of a stopping lock may still be running.
+            if (entry.state() == State.HELD || entry.state() == State.STOPPING) {
                 return settings.status(ExitCase.HELD);
             }
             found = entry.state() == State.KEPT ? ExitCase.KEPT : found;

@@ -62,6 +62,7 @@ final class TerminalViews {
         return switch (entry.state()) {
             case HELD -> "held " + brief(entry.time());
             case KEPT -> "free in " + brief(entry.time());
+            case STOPPING -> "stopping, " + atMost(entry.time()) + " left";
             case WAITING -> "waiting " + brief(entry.time());
             case UNUSED -> "unused";
         };
@@ -85,9 +86,17 @@ final class TerminalViews {
                 answer.objects("next").stream().map(TerminalViews::client).toList();
         String holders = String.join(", ", next.subList(0, Math.min(next.size(), MAX_NAMED)))
                 + (next.size() > MAX_NAMED ? " and " + (next.size() - MAX_NAMED) + " more" : "");
+        String lock = cell(released.text("name")) + ", which " + client(released);
+        String held = lock + " had held for " + brief(Duration.ofMillis(released.number("heldMillis"))) + ".";
+        Duration stopTime = Duration.ofMillis(answer.number("stoppingMillis"));
+        if (!stopTime.isZero()) {
+            return List.of(
+                    "Revoked " + held,
+                    "It passes on once its holder has stopped, at the latest after " + atMost(stopTime) + ".");
+        }
+        boolean wasStopping = !released.object("client").text("stoppingUntil").isEmpty();
         return List.of(
-                "Released " + cell(released.text("name")) + ", which " + client(released) + " had held for "
-                        + brief(Duration.ofMillis(released.number("heldMillis"))) + ".",
+                "Released " + (wasStopping ? lock + " had already lost." : held),
                 next.isEmpty() ? "No waiting client has acquired it." : "It is now held by " + holders + ".");
     }
 
@@ -96,6 +105,11 @@ final class TerminalViews {
         String name = client.text("process").isEmpty() ? client.text("address") : client.text("process");
         // The name is missing if the client has already disconnected.
         return cell(name.isEmpty() ? "session " + claim.text("session") : name);
+    }
+
+    /** Formats an upper bound, which is rounded up to whole seconds. */
+    private static String atMost(Duration time) {
+        return brief(time.plusNanos(999_999_999));
     }
 
     /** Formats a time with its two largest units, such as {@code 45s}, {@code 3m12s} or {@code 2d4h}. */

@@ -176,6 +176,9 @@ public final class Options {
     public static final Option.Text RELEASE = add(own(OptionGroup.OPERATE, "release")
             .selects(Action.RELEASE)
             .text(Argument.NAME_OR_TOKEN, "Revoke a holder's lock (needs --reason)."));
+    public static final Option.Flag NOW = add(own(OptionGroup.OPERATE, "now")
+            .usedBy(Action.RELEASE)
+            .flag("Free the revoked lock at once, without time for its holder to stop."));
     public static final Option.Text FORGET = add(own(OptionGroup.OPERATE, "forget")
             .selects(Action.FORGET)
             .text(Argument.NAME, "Remove the records of a scheduled job (needs --reason)."));

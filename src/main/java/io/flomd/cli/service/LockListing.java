@@ -21,6 +21,8 @@ public final class LockListing {
         HELD,
         /** The holder has exited, but {@code --keep} still blocks the lock for others. */
         KEPT,
+        /** The holder has lost the lock, which blocks others until the holder has stopped. */
+        STOPPING,
         WAITING,
         /** The resource exists, but has neither holders nor waiters. */
         UNUSED
@@ -30,8 +32,8 @@ public final class LockListing {
      * A holder, a waiter or an unused resource. Missing values are empty strings.
      *
      * @param client the client's process description, or else its address
-     * @param time how long the lock has been held or awaited; for a lock in the state {@link State#KEPT}, how much
-     *     longer it stays blocked
+     * @param time how long the lock has been held or awaited; for a lock in the state {@link State#KEPT} or
+     *     {@link State#STOPPING}, how much longer it stays blocked
      */
     public record Entry(
             String resource,
@@ -45,7 +47,7 @@ public final class LockListing {
             String token,
             boolean isChild) {
         public boolean isHolder() {
-            return state == State.HELD || state == State.KEPT;
+            return state == State.HELD || state == State.KEPT || state == State.STOPPING;
         }
     }
 
@@ -100,16 +102,18 @@ public final class LockListing {
         json.beginArray();
         while (json.hasNext()) {
             JsonObject claim = json.readObject();
-            String keptUntil = claim.text("keptUntil");
+            boolean isStopping = !claim.text("stoppingUntil").isEmpty();
+            String until = claim.text(isStopping ? "stoppingUntil" : "keptUntil");
             boolean waits = !areHolders || claim.text("state").equals("waiting");
             String requested = claim.text("requested");
-            State state = waits ? State.WAITING : keptUntil.isEmpty() ? State.HELD : State.KEPT;
+            State withoutClient = isStopping ? State.STOPPING : State.KEPT;
+            State state = waits ? State.WAITING : until.isEmpty() ? State.HELD : withoutClient;
             String process = claim.text("process");
             add(new Entry(
                     requested.isEmpty() ? claim.text("name") : requested,
                     state,
                     process.isEmpty() ? claim.text("peerAddress") : process,
-                    state == State.KEPT ? between(at, keptUntil) : between(claim.text("since"), at),
+                    state == withoutClient ? between(at, until) : between(claim.text("since"), at),
                     claim.text("reason"),
                     claim.text("mode"),
                     claim.number("quantity"),

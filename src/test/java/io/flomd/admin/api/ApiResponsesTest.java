@@ -390,7 +390,7 @@ class ApiResponsesTest {
             JsonNode grant = get("/locks/" + token);
             assertThat(grant.get("othersPossible").asBoolean()).isFalse();
             String named = grant.get("wouldBeNext").get(0).get("session").asString();
-            JsonNode done = ask("DELETE", "/locks/" + token + "?reason=it%20hangs", 200);
+            JsonNode done = ask("DELETE", "/locks/" + token + "?reason=it%20hangs&now=true", 200);
             assertThat(done.get("released").get("token").asString()).isEqualTo(token);
             assertThat(done.get("next").get(0).get("session").asString()).isEqualTo(named);
             assertThat(next.get(60, TimeUnit.SECONDS).token().orElseThrow())

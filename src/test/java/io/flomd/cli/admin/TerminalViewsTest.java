@@ -107,4 +107,24 @@ class TerminalViewsTest {
     void formatsDurationsWithAtMostTwoTimeUnits(Duration time, String text) {
         assertThat(TerminalViews.brief(time)).isEqualTo(text);
     }
+
+    @Test
+    void showsTheTimeThatAStoppingLockHasLeft() throws IOException {
+        String stopping = "{\"name\":\"/a\",\"stoppingUntil\":\"2026-01-01T12:00:04.2Z\"}";
+        assertThat(table(holding(stopping), 80).get(1)).contains("stopping, 5s left");
+    }
+
+    @Test
+    void printsWhenARevokedLockPassesOn() throws IOException {
+        assertThat(TerminalViews.release(JsonStream.parseObject("""
+                {"released": {"name": "/a", "heldMillis": 61000, "client": {"process": "job"}},
+                 "next": [], "stoppingMillis": 7000}""")))
+                .containsExactly(
+                        "Revoked /a, which job had held for 1m1s.",
+                        "It passes on once its holder has stopped, at the latest after 7s.");
+        assertThat(TerminalViews.release(JsonStream.parseObject("""
+                {"released": {"name": "/a", "client": {"process": "job", "stoppingUntil": "2026-01-01T12:00:04Z"}},
+                 "next": []}""")))
+                .startsWith("Released /a, which job had already lost.");
+    }
 }
