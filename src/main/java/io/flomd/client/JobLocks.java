@@ -1,6 +1,8 @@
 package io.flomd.client;
 
 import io.flomd.client.failover.Call;
+import io.flomd.client.transport.Times;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,13 +27,16 @@ public final class JobLocks {
      * Like {@link FlomClient#close}, but releases the locks only when their jobs have ended. The loss listeners run at
      * once. If the process exits first, the server treats that as a crash.
      *
+     * @param stay for how long from now the releases wait for a server that has promised to return
      * @return a future that completes when the client is closed
      */
-    public static CompletableFuture<Void> closeAfter(FlomClient client, CompletableFuture<?> endOfJobs) {
+    public static CompletableFuture<Void> closeAfter(FlomClient client, CompletableFuture<?> endOfJobs, Duration stay) {
+        long leaveByNanos = System.nanoTime() + Times.nanos(stay);
         CompletableFuture<Void> closed = new CompletableFuture<>();
         client.close(release -> {
             CompletableFuture<Void> unused = endOfJobs.thenRun(() -> {
                 try {
+                    client.stayForPromise(leaveByNanos);
                     release.run();
                 } finally {
                     closed.complete(null);
@@ -47,7 +52,7 @@ public final class JobLocks {
      * client also waits without a promise, for as long as its lease lasts.
      */
     public static void stayForServer(FlomClient client) {
-        client.stayForPromise();
+        client.stayForPromise(Times.NEVER);
     }
 
     /** Declares that the jobs are processes of their own, which need their stop time even if this one is killed. */

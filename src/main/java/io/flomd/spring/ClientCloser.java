@@ -24,7 +24,8 @@ import org.springframework.context.event.ContextClosedEvent;
 /**
  * Closes the application's clients after all other beans are destroyed, so that running jobs keep their locks until
  * they finish. A job that has outlasted the shutdown timeout is told that its lock is lost, but the lock is released
- * only when the job has ended.
+ * only when the job has ended. If a server has promised to return, the releases wait for it for one more shutdown
+ * timeout, because the locks would otherwise stay taken for the grace time.
  *
  * <p>This class implements {@link BeanFactoryPostProcessor} only because Spring destroys beans of that type last.
  */
@@ -43,6 +44,8 @@ final class ClientCloser
     private volatile @Nullable RunningJobs jobs;
     private volatile @Nullable ApplicationContext context;
     private volatile boolean isShuttingDown;
+
+    private record Closing(CompletableFuture<Void> endOfJobs, CompletableFuture<Void> closed) {}
 
     @Override
     public void setApplicationContext(ApplicationContext own) {
@@ -94,20 +97,25 @@ final class ClientCloser
         if (running != null) {
             running.awaitLateJobs();
         }
-        List<CompletableFuture<Void>> closing = new ArrayList<>();
+        Duration timeout = running == null ? Duration.ZERO : running.shutdownTimeout();
+        long startNanos = System.nanoTime();
+        List<Closing> closing = new ArrayList<>();
         for (FlomClient client : clients) {
+            CompletableFuture<Void> endOfJobs =
+                    running == null ? CompletableFuture.completedFuture(null) : running.endOfHolders(client);
+            Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
             try {
-                closing.add(JobLocks.closeAfter(
-                        client,
-                        running == null ? CompletableFuture.completedFuture(null) : running.endOfHolders(client)));
+                closing.add(new Closing(endOfJobs, JobLocks.closeAfter(client, endOfJobs, left)));
             } catch (RuntimeException e) {
                 LOG.warn("A listener failed while its client was closing", e);
             }
         }
-        CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(closing.stream().map(Closing::closed).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        if (!closing.stream().allMatch(CompletableFuture::isDone)) {
+        // A job that has ended in time is closing its client, which limits its own wait for a server.
+        closing.stream().filter(one -> one.endOfJobs.isDone()).forEach(one -> one.closed.join());
+        if (!closing.stream().allMatch(one -> one.closed.isDone())) {
             LOG.warn(
                     "A job is still running after the shutdown timeout. The application's locks stay taken until the job ends, or until the lease expires after this process has exited");
         }

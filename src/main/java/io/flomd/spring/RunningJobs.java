@@ -57,7 +57,7 @@ final class RunningJobs implements SmartLifecycle {
     /**
      * Creates an empty registry of jobs.
      *
-     * @param timeout supplies how long {@link #awaitLateJobs} waits
+     * @param timeout supplies Spring's timeout for one phase of the shutdown
      */
     RunningJobs(Supplier<Duration> timeout) {
         this.timeout = timeout;
@@ -132,6 +132,10 @@ final class RunningJobs implements SmartLifecycle {
     public void stop(Runnable callback) {
         stop();
         CompletableFuture<Void> unused = endOf(job -> true).thenRun(callback);
+    }
+
+    Duration shutdownTimeout() {
+        return timeout.get();
     }
 
     /** Refuses new jobs, and blocks until those that started during the shutdown have finished. */

@@ -10,6 +10,7 @@ import io.flomd.client.failover.ReleaseWait;
 import io.flomd.client.failover.SessionTimeout;
 import io.flomd.client.transport.AsyncThreads;
 import io.flomd.client.transport.ChangeSignal;
+import io.flomd.client.transport.Times;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import java.time.Duration;
@@ -165,12 +166,12 @@ public final class Resumptions {
     public void await(long closedNanos) {
         while (!isSettled()) {
             long now = System.nanoTime();
-            long leftNanos = releaseWait.untilNanos(closedNanos) - now;
-            if (releaseWait.staysForPromise()) {
-                for (Connection connection : running) {
-                    leftNanos = Math.max(leftNanos, connection.inSession(session -> session.promisedNanos(now)));
-                }
+            long promisedNanos = 0;
+            for (Connection connection : running) {
+                promisedNanos = Math.max(promisedNanos, connection.inSession(session -> session.promisedNanos(now)));
             }
+            long stayNanos = Times.earlier(now + promisedNanos, releaseWait.promisedUntilNanos(closedNanos)) - now;
+            long leftNanos = Math.max(releaseWait.untilNanos(closedNanos) - now, stayNanos);
             if (leftNanos <= 0) {
                 return;
             }

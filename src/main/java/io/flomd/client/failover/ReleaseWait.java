@@ -21,6 +21,7 @@ public final class ReleaseWait {
     private final long limitNanos;
 
     private volatile boolean staysForPromise;
+    private volatile long stayUntilNanos = Times.NEVER;
     private volatile boolean hasStoredOutcome;
     private volatile long leaveByNanos = Times.NEVER;
 
@@ -29,8 +30,13 @@ public final class ReleaseWait {
         limitNanos = Internals.hasShortCloseTimeout(settings) ? closeNanos : Math.max(closeNanos, USUAL_NANOS);
     }
 
-    /** Makes the client wait for as long as a promise holds. */
-    public void stayForPromise() {
+    /**
+     * Makes the client wait for as long as a promise holds.
+     *
+     * @param untilNanos when the process must exit nevertheless, or {@link Times#NEVER}
+     */
+    public void stayForPromise(long untilNanos) {
+        stayUntilNanos = untilNanos;
         staysForPromise = true;
     }
 
@@ -43,11 +49,11 @@ public final class ReleaseWait {
     }
 
     /**
-     * Whether a client that would stay for a promise also stays for as long as its lease lasts. The long lease of a
-     * scheduled job would otherwise block the next periods.
+     * Whether a client that would stay for a whole promise also stays for as long as its lease lasts. The long lease of
+     * a scheduled job would otherwise block the next periods.
      */
     public boolean staysForLease() {
-        return staysForPromise && hasStoredOutcome;
+        return staysForPromise && stayUntilNanos == Times.NEVER && hasStoredOutcome;
     }
 
     /** Begins the last attempt, because the process was told to exit. A further signal does not prolong it. */
@@ -61,10 +67,16 @@ public final class ReleaseWait {
         return leaveByNanos;
     }
 
-    /** Returns when a client that was closed at this moment gives up, unless it stays for a promise. */
+    /** Returns when a client that was closed at this moment gives up, unless it has a promise. */
     public long untilNanos(long closedNanos) {
         long end = Times.earlier(leaveByNanos, closedNanos + limitNanos);
         return closedNanos + Math.max(closeNanos, end - closedNanos);
+    }
+
+    /** Like {@link #untilNanos}, while a promise holds. Returns {@link Times#NEVER} if only its end is a limit. */
+    public long promisedUntilNanos(long closedNanos) {
+        long usualNanos = untilNanos(closedNanos);
+        return staysForPromise && !Times.hasPassed(stayUntilNanos, usualNanos) ? stayUntilNanos : usualNanos;
     }
 
     /** Returns the warning about the releases of these locks. */

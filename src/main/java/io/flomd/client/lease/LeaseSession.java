@@ -115,6 +115,9 @@ public final class LeaseSession implements LeaseLinks.Owner {
     private long attachment;
     private @Nullable LeaseLink attached;
     private long closeByNanos = Times.NEVER;
+    /** Replaces {@link #closeByNanos} while a promise holds. */
+    private long promisedCloseByNanos = Times.NEVER;
+
     private long finalTtlMillis;
     private long closedNanos;
 
@@ -192,8 +195,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
             // A signal ends the wait for a release. It must not cost a lock that is not released yet.
             end = Times.NEVER;
         }
-        return Times.earlier(
-                validity.untilNanos(), end == Times.NEVER && !releaseWait.staysForPromise() ? closeByNanos : end);
+        return Times.earlier(validity.untilNanos(), end == Times.NEVER ? promisedCloseByNanos : end);
     }
 
     /** Describes the wait of some call for a server, or returns null if none is worth a message. */
@@ -305,9 +307,9 @@ public final class LeaseSession implements LeaseLinks.Owner {
         state = State.CLOSING;
         finalTtlMillis = detachMillis;
         closedNanos = nowNanos;
-        closeByNanos = detachMillis > 0 || requests.granted().isEmpty()
-                ? nowNanos + limitNanos
-                : releaseWait.untilNanos(nowNanos);
+        boolean hasReleases = detachMillis == 0 && !requests.granted().isEmpty();
+        closeByNanos = hasReleases ? releaseWait.untilNanos(nowNanos) : nowNanos + limitNanos;
+        promisedCloseByNanos = hasReleases ? releaseWait.promisedUntilNanos(nowNanos) : closeByNanos;
         openers.clear();
         requests.forEach(nowNanos, request -> {
             if (!left.contains(request)) {
@@ -501,6 +503,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         state = state == State.CLOSING ? State.CLOSED : State.IDLE;
         validity = new LeaseValidity();
         closeByNanos = Times.NEVER;
+        promisedCloseByNanos = Times.NEVER;
         attached = null;
         home = null;
         links.closeAll(finished);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.client.ClientSettings;
 import io.flomd.client.ServerAddress;
+import io.flomd.client.transport.Times;
 import java.time.Duration;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
@@ -28,13 +29,25 @@ class ReleaseWaitTest {
     @Test
     void countsFromFirstSignalButLeavesTheCloseTimeout() {
         ReleaseWait wait = withCloseTimeout(1_000);
-        wait.stayForPromise();
+        wait.stayForPromise(Times.NEVER);
         wait.onSignal(0);
         wait.onSignal(2_000 * MILLI);
 
         assertThat(wait.staysForPromise()).isFalse();
         assertThat(wait.untilNanos(3_000 * MILLI)).isEqualTo(5_000 * MILLI);
         assertThat(wait.untilNanos(7_000 * MILLI)).isEqualTo(8_000 * MILLI);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5000", "30000, 30000"})
+    void limitedStayAppliesOnlyToPromiseAndNeverShortensTheWait(long stayMillis, long waitMillis) {
+        ReleaseWait wait = withCloseTimeout(1_000);
+        wait.onOutcomeStored();
+        wait.stayForPromise(stayMillis * MILLI);
+
+        assertThat(wait.promisedUntilNanos(0)).isEqualTo(waitMillis * MILLI);
+        assertThat(wait.untilNanos(0)).isEqualTo(5_000 * MILLI);
+        assertThat(wait.staysForLease()).isFalse();
     }
 
     @Test
