@@ -177,7 +177,7 @@ class OrderlyRestartIT {
     }
 
     @Test
-    void clockJumpsDuringTheOutageOnlyShortenThePromise() throws Exception {
+    void sleepDuringTheOutageCountsAgainstThePromise() throws Exception {
         start("data");
         List<HeldLock> locks = List.of(
                 client(port, false).acquire(LockRequest.of("/plain")),
@@ -189,11 +189,19 @@ class OrderlyRestartIT {
 
         clockJumpMillis.addAndGet(Duration.ofMinutes(2).toMillis());
         assertThat(locks).allMatch(HeldLock::isHeld);
+        List<LockLoss> losses = new CopyOnWriteArrayList<>();
+        locks.forEach(lock -> lock.onLost(losses::add));
         clockJumpMillis.addAndGet(Duration.ofMinutes(3).toMillis());
-        assertThat(locks).noneMatch(HeldLock::isHeld);
 
+        await().atMost(LIMIT).until(() -> losses.size() == locks.size());
+        assertThat(locks)
+                .allSatisfy(
+                        lock -> assertThat(lock.timeToStop().orElseThrow()).isLessThanOrEqualTo(Duration.ofSeconds(1)));
         start("data");
-        await().atMost(LIMIT).untilAsserted(() -> assertThat(locks).allMatch(HeldLock::isHeld));
+        for (HeldLock lock : locks) {
+            assertThatThrownBy(lock::release).isInstanceOf(LockLostException.class);
+        }
+        await().atMost(LIMIT).until(() -> holders().isEmpty());
     }
 
     @Test

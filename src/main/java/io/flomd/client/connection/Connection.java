@@ -489,13 +489,13 @@ public final class Connection {
     }
 
     /** Passes the time to the session, and sends a heartbeat if it needs one. */
-    void sendHeartbeat(long quietNanos, long answerNanos, long lastWakeNanos) {
-        carryOut(onTime(answerNanos));
+    void sendHeartbeat(long quietNanos, long answerNanos, SleepDetector sleep) {
+        carryOut(onTime(answerNanos, sleep));
         if (sending.tryLock()) {
             try {
                 if (needsBootReport()) {
                     sendProbe(bootReport(HostBoot.current()));
-                } else if (needsHeartbeat(quietNanos, lastWakeNanos)) {
+                } else if (needsHeartbeat(quietNanos, sleep.lastWakeNanos())) {
                     sendProbe(ConnectionSession.HEARTBEAT);
                 }
             } finally {
@@ -504,7 +504,8 @@ public final class Connection {
         }
     }
 
-    private synchronized @Nullable ConnectionEffect onTime(long answerNanos) {
+    private synchronized @Nullable ConnectionEffect onTime(long answerNanos, SleepDetector sleep) {
+        session.onSleep(sleep.lastWakeNanos(), sleep::sleptNanosAfter);
         return session.onTime(answerNanos, System.nanoTime());
     }
 
@@ -566,7 +567,8 @@ public final class Connection {
     }
 
     private synchronized boolean isPromisedDespite(SleepDetector sleep) {
-        return session.isPromised(sleep::sleptNanosAfter, System.nanoTime());
+        session.onSleep(sleep.lastWakeNanos(), sleep::sleptNanosAfter);
+        return session.isPromised(System.nanoTime());
     }
 
     /** Like {@link ConnectionSession#isConfirmedSince}, but asks the server and waits if necessary. */

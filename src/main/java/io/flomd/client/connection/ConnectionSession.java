@@ -240,7 +240,7 @@ final class ConnectionSession {
 
     /** Returns what is left of a promise. */
     long promisedNanos(long nowNanos) {
-        return clock.trust.promisedNanos(0, nowNanos);
+        return clock.trust.promisedNanos(nowNanos);
     }
 
     /**
@@ -473,10 +473,18 @@ final class ConnectionSession {
         return !sendsHeartbeats || clock.isTrusted(nowNanos);
     }
 
-    /** Whether a promise protects the locks, given for how long the host has slept after a moment. */
-    boolean isPromised(LongUnaryOperator sleptNanosAfter, long nowNanos) {
-        long sleptNanos = sleptNanosAfter.applyAsLong(clock.trust.confirmedNanos());
-        return state == State.SUSPENDED && clock.trust.promisedNanos(sleptNanos, nowNanos) > 0;
+    /**
+     * Counts the host's sleep against a promise. The driver calls this before {@link #onTime} and {@link #isPromised}.
+     *
+     * @param sleptNanosAfter returns for how long the host has slept after a moment
+     */
+    void onSleep(long lastWakeNanos, LongUnaryOperator sleptNanosAfter) {
+        clock.trust.onSleep(sleptNanosAfter.applyAsLong(clock.trust.confirmedNanos()), lastWakeNanos);
+    }
+
+    /** Whether a promise protects the locks. */
+    boolean isPromised(long nowNanos) {
+        return state == State.SUSPENDED && promisedNanos(nowNanos) > 0;
     }
 
     /** Records that this client has begun to close the connection, which explains the end of the socket. */

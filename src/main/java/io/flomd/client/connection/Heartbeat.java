@@ -81,7 +81,7 @@ public final class Heartbeat implements Runnable {
     public void run() {
         for (List<Connection> all = next(); !all.isEmpty(); all = next()) {
             for (Connection connection : all) {
-                connection.sendHeartbeat(quietNanos, answerNanos, sleep.lastWakeNanos());
+                connection.sendHeartbeat(quietNanos, answerNanos, sleep);
             }
         }
     }

@@ -151,15 +151,14 @@ public final class LeaseSession implements LeaseLinks.Owner {
 
     /** Whether the lease is known to have survived the host's last sleep. */
     boolean isTrusted(long nowNanos) {
-        return isConfirmed || validity.promisedNanos(sleptNanos, nowNanos) > 0;
+        return isConfirmed || validity.promisedNanos(nowNanos) > 0;
     }
 
     /** Returns how much longer the lease is certainly valid, or null if it is not open. */
     public @Nullable Duration left(long nowNanos) {
         return state != State.OPEN
                 ? null
-                : Duration.ofNanos(
-                        isConfirmed ? validity.untilNanos() - nowNanos : validity.promisedNanos(sleptNanos, nowNanos));
+                : Duration.ofNanos(isConfirmed ? validity.untilNanos() - nowNanos : validity.promisedNanos(nowNanos));
     }
 
     /** Returns when {@link #onTime} has work, or {@link Times#NEVER}. */
@@ -239,6 +238,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         sleptNanos = Math.min((isConfirmed ? 0 : sleptNanos) + lengthNanos, Times.MAX_NANOS);
         wakeNanos = nowNanos;
         isConfirmed = false;
+        validity.onSleep(sleptNanos, wakeNanos);
         if (state == State.OPEN) {
             links.seekConfirmation(nowNanos);
         }
@@ -391,6 +391,7 @@ public final class LeaseSession implements LeaseLinks.Owner {
         double jitter = 1 + JITTER * secret.hashCode() / Integer.MAX_VALUE;
         renewalNanos = sinceNanos + (long) (SessionTimeout.ofMillis(ttlMillis).heartbeatNanos() * jitter);
         isConfirmed |= asked.coversLocks() && sinceNanos - wakeNanos >= 0;
+        validity.onSleep(isConfirmed ? 0 : sleptNanos, wakeNanos);
         state = state == State.OPENING ? State.OPEN : state;
         openers.forEach(call -> call.onQueued(nowNanos));
         openers.clear();

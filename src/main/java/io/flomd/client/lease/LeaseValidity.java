@@ -28,8 +28,15 @@ final class LeaseValidity {
     }
 
     /** See {@link Trust#promisedNanos}. */
-    long promisedNanos(long sleptNanos, long nowNanos) {
-        return trust == null ? 0 : trust.promisedNanos(sleptNanos, nowNanos);
+    long promisedNanos(long nowNanos) {
+        return trust == null ? 0 : trust.promisedNanos(nowNanos);
+    }
+
+    /** See {@link Trust#onSleep}. */
+    void onSleep(long totalNanos, long wakeNanos) {
+        if (trust != null) {
+            trust.onSleep(totalNanos, wakeNanos);
+        }
     }
 
     /** Returns the highest promise on which the client no longer relies. */

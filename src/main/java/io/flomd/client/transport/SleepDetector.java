@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
  * Detects that this host has slept or that its virtual machine was paused. During such a pause
  * {@link System#nanoTime()} stands still while the wall clock advances.
  *
- * <p>Setting the wall clock forward has the same effect, so a jump never means that a lock is lost. It only makes the
- * client confirm its locks with the server. A server that has stopped with a promise cannot be asked, so the jump then
- * counts as time that has passed of the promise. Thread-safe.
+ * <p>Setting the wall clock forward has the same effect, so a jump alone never means that a lock is lost. It only makes
+ * the client confirm its locks with the server. A server that has stopped with a promise cannot be asked, so the jump
+ * then counts as time that has passed of the promise. Thread-safe.
  */
 public final class SleepDetector {
     /** Jumps of the wall clock below this size are ignored, because they are too short to matter for a lease. */

@@ -126,11 +126,14 @@ public final class PlayedConnectionSession {
 
     /** Whether the application, if it asked now, would be told without a heartbeat that its locks are held. */
     public boolean isTrusted() {
-        return session.isConfirmedSince(wakeNanos, host.nanos())
-                || session.isPromised(
-                        moment ->
-                                sleeps.tailMap(moment, false).values().stream().reduce(0L, Long::sum),
-                        host.nanos());
+        reportSleep();
+        return session.isConfirmedSince(wakeNanos, host.nanos()) || session.isPromised(host.nanos());
+    }
+
+    private void reportSleep() {
+        session.onSleep(
+                wakeNanos,
+                moment -> sleeps.tailMap(moment, false).values().stream().reduce(0L, Long::sum));
     }
 
     public boolean isSuspended() {
@@ -143,6 +146,7 @@ public final class PlayedConnectionSession {
     }
 
     private void beat() {
+        reportSleep();
         carryOut(session.onTime(Heartbeat.answerNanos(settings), host.nanos()));
         if (session.needsHeartbeat(Times.nanos(settings.heartbeat()), wakeNanos, host.nanos())) {
             send(session.announcing(ConnectionSession.HEARTBEAT), new ConnectionRequest(true));
