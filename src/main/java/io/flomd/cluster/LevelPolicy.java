@@ -70,6 +70,7 @@ public final class LevelPolicy {
         return state.nodes().stream()
                 .filter(node -> node.open && !servesClients(node.level))
                 .map(node -> MemberIds.nameOf(node.id))
+                .sorted()
                 .toList();
     }
 
