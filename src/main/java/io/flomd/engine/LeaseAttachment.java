@@ -1,9 +1,6 @@
 package io.flomd.engine;
 
 import io.flomd.table.model.LeaseKey;
-import io.flomd.table.model.LockEffect;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param clientAddress the address and port of the socket, as the client sees them
  */
 public record LeaseAttachment(long number, String clientAddress) {
-    public static final String FORM = "([1-9][0-9]{0,17})@([!-~]{1,80}:[0-9]{1,5})";
+    public static final String ADDRESS = "[!-~]{1,80}:[0-9]{1,5}";
+    public static final String FORM = "([1-9][0-9]{0,17})@(" + ADDRESS + ")";
     public static final String ALLOWED = "a number and the socket's local address, as in 1@192.0.2.7:41234";
 
     private static final Pattern PATTERN = Pattern.compile(FORM);
@@ -29,26 +27,10 @@ public record LeaseAttachment(long number, String clientAddress) {
 
     /** Records the attachment in the table. Returns false if the server does not accept clients. */
     public boolean begin(LockEngine engine, LeaseKey lease) {
-        return send(engine, lease, handle -> handle.attach(number));
+        return SingleLeaseCommand.send(engine, lease, handle -> handle.attach(number));
     }
 
     public void onProcessGone(LockEngine engine, LeaseKey lease, LeaseBounds bounds) {
-        send(engine, lease, handle -> handle.abandon(number, bounds.crashDelay()));
-    }
-
-    /** Uses a handle of its own, because that of the connection may be closed before its command is sent. */
-    private static boolean send(LockEngine engine, LeaseKey lease, Consumer<LeaseHandle> command) {
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        LeaseHandle handle = engine.leaseHandle(lease, effect -> {
-            if (effect instanceof LockEffect.LeaseReply) {
-                answered.complete(null);
-            }
-        });
-        if (handle == null) {
-            return false;
-        }
-        CompletableFuture<Void> unused = answered.thenRun(handle::close);
-        command.accept(handle);
-        return true;
+        SingleLeaseCommand.send(engine, lease, handle -> handle.abandon(number, bounds.crashDelay()));
     }
 }

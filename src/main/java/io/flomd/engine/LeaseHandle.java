@@ -6,6 +6,7 @@ import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Gives one client access to a lease. A lease may have several handles, which may be on different nodes.
@@ -49,6 +50,9 @@ public interface LeaseHandle extends AutoCloseable {
 
     /** See {@link io.flomd.table.model.LeaseCommand.Abandon}. */
     void abandon(long attachment, Duration delay);
+
+    /** See {@link io.flomd.table.model.LeaseCommand.Withdraw}. */
+    void withdraw(List<Long> numbers);
 
     /** See {@link io.flomd.table.model.LeaseCommand.Deliver}. */
     void deliver(long number, Delivery delivery);

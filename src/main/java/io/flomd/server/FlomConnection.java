@@ -70,6 +70,9 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     private final @Nullable UnacknowledgedDataWatch watch;
     private @Nullable Conversation conversation;
     private @Nullable ScheduledFuture<?> timeout;
+    /** The lease for which this connection is counted in {@link LocalWatches}, or null. */
+    private @Nullable SessionId watchedLease;
+
     private boolean reading;
     private boolean isDirect;
     /** Whether reading is paused until earlier requests are answered. */
@@ -173,6 +176,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
         if (watch != null) {
             watch.cancel();
         }
+        endLocalWatch();
         conversation().onConnectionClosed();
         setBlocked(false);
         outbox.discard();
@@ -237,6 +241,27 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public void watchProcess(String clientAddress, Runnable onGone) {
         ProcessEndWatch.begin(channel, clientAddress, onGone);
+    }
+
+    @Override
+    public void watchLocalProcess(SessionId lease, Runnable onGone) {
+        endLocalWatch();
+        boolean isWatched = ProcessEndWatch.beginLocal(channel, () -> {
+            if (endLocalWatch()) {
+                onGone.run();
+            }
+        });
+        if (isWatched) {
+            watchedLease = lease;
+            server.localWatches.add(lease);
+        }
+    }
+
+    /** Returns whether this was the last watched Unix socket of its lease. */
+    private boolean endLocalWatch() {
+        SessionId lease = watchedLease;
+        watchedLease = null;
+        return lease != null && server.localWatches.remove(lease);
     }
 
     /** A client sends no heartbeats on a connection that is idle in its pool, so such a connection stays open. */

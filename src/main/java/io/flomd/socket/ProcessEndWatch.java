@@ -7,14 +7,18 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
 
 /**
  * Recognizes the FIN that a kernel sends for a process that has ended. A reset, a TLS close_notify, and a close that
- * this side has begun do not count, because a live client can cause them. Use on the channel's event loop only.
+ * this side has begun do not count, because a live client can cause them. On a Unix socket, a reset counts too, because
+ * it only means that the peer has closed the socket with unread data. Use on the channel's event loop only.
  */
 public final class ProcessEndWatch extends ChannelInboundHandlerAdapter {
     /** The state of a Linux socket that has received a FIN and has sent none. */
@@ -32,12 +36,34 @@ public final class ProcessEndWatch extends ChannelInboundHandlerAdapter {
     /** Watches the channel if it comes directly from the client's socket. Replaces any earlier watch. */
     public static void begin(Channel channel, String clientAddress, Runnable onGone) {
         end(channel);
-        if (channel.isActive() && isDirect(channel, clientAddress)) {
-            channel.pipeline()
-                    .addFirst(new ProcessEndWatch(
-                            onGone, Boolean.TRUE.equals(channel.config().getOption(ChannelOption.ALLOW_HALF_CLOSURE))));
-            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        if (isDirect(channel, clientAddress)) {
+            add(channel, onGone);
         }
+    }
+
+    /**
+     * Like {@link #begin}, for a client of a Unix socket. Returns false if the channel is closed or of another kind.
+     */
+    public static boolean beginLocal(Channel channel, Runnable onGone) {
+        end(channel);
+        return isLocal(channel) && add(channel, onGone);
+    }
+
+    private static boolean isLocal(Channel channel) {
+        return channel.localAddress() instanceof DomainSocketAddress
+                || channel.localAddress() instanceof UnixDomainSocketAddress;
+    }
+
+    /** Returns false if the channel has already closed. */
+    private static boolean add(Channel channel, Runnable onGone) {
+        if (!channel.isActive()) {
+            return false;
+        }
+        channel.pipeline()
+                .addFirst(new ProcessEndWatch(
+                        onGone, Boolean.TRUE.equals(channel.config().getOption(ChannelOption.ALLOW_HALF_CLOSURE))));
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        return true;
     }
 
     public static void end(Channel channel) {
@@ -62,6 +88,9 @@ public final class ProcessEndWatch extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (!hasFailed && cause instanceof IOException && isLocal(context.channel())) {
+            onGone.run();
+        }
         hasFailed = true;
         context.fireExceptionCaught(cause);
     }

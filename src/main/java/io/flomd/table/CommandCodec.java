@@ -86,6 +86,7 @@ public final class CommandCodec {
     private static final int CLOSE_SESSION_WITH_CAUSE = 48;
     private static final int REVOKE_SESSION_IMMEDIATELY = 49;
     private static final int REVOKE_LOCK_IMMEDIATELY = 50;
+    private static final int WITHDRAW_REQUESTS = 51;
 
     private CommandCodec() {}
 
@@ -202,6 +203,7 @@ public final class CommandCodec {
             case ATTACH_LEASE -> new LeaseCommand.Attach(in.readKey(), in.readLong(), readTime(in, time));
             case ABANDON_LEASE ->
                 new LeaseCommand.Abandon(in.readKey(), in.readLong(), readTime(in, time), in.readLong());
+            case WITHDRAW_REQUESTS -> new LeaseCommand.Withdraw(in.readKey(), readTime(in, time), in.readLongs());
             case DELIVER_GRANT ->
                 new LeaseCommand.Deliver(
                         in.readKey(), in.readLong(), readTime(in, time), Delivery.valueOf(in.readText()));
@@ -518,6 +520,14 @@ public final class CommandCodec {
             begin(ATTACH_LEASE, command.key());
             out.writeLong(command.attachment());
             out.writeLong(command.nowMicros());
+            return out;
+        }
+
+        @Override
+        public SnapshotWriter onWithdraw(LeaseCommand.Withdraw command) {
+            begin(WITHDRAW_REQUESTS, command.key());
+            out.writeLong(command.nowMicros());
+            out.writeLongs(command.numbers());
             return out;
         }
 

@@ -75,6 +75,11 @@ public final class Jobs {
         return justEnded.isEmpty() ? List.of() : List.copyOf(justEnded);
     }
 
+    /** Whether the lease has the place of its host among the waiters of some job. */
+    public boolean hasPlace(SessionId lease) {
+        return !waiters.of(lease).isEmpty();
+    }
+
     /** Whether a request waits only to learn the outcome of a run that is under way or has succeeded. */
     public boolean awaitsOutcome(SessionId lease, List<ResourceName> requested) {
         for (JobWaiters.Place place : waiters.of(lease)) {

@@ -353,14 +353,31 @@ final class Leases implements LeaseCommand.Handler<LockEffect.LeaseReply> {
             lease.connection = new Lease.Connection(command.attachment(), true);
             deadlines.schedule(lease, Math.min(lease.deadlineMicros(), fromNow(command.delayMicros())));
             // Withdraw the newest request first, so that none is granted because an older one has left its queue.
-            for (long number : List.copyOf(lease.requests.descendingKeySet())) {
-                Lease.Request request = lease.requests.get(number);
-                if (request != null && !request.isHeld()) {
-                    release(request, true);
-                }
-            }
+            withdraw(lease, List.copyOf(lease.requests.descendingKeySet()));
         }
         return new LockEffect.LeaseReply(lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
+    }
+
+    @Override
+    public LockEffect.LeaseReply onWithdraw(LeaseCommand.Withdraw command) {
+        Lease lease = find(command.key());
+        if (lease == null) {
+            return views.noLease(command.key(), 0);
+        }
+        if (table.state.rules.withdrawsDeadWaiters()) {
+            withdraw(lease, command.numbers());
+            table.jobs.waiters.removeAll(lease.session.id);
+        }
+        return new LockEffect.LeaseReply(lease.session.id, 0, LeaseStatus.RENEWED, null, null, remainingMicros(lease));
+    }
+
+    private void withdraw(Lease lease, List<Long> numbers) {
+        for (long number : numbers) {
+            Lease.Request request = lease.requests.get(number);
+            if (request != null && !request.isHeld()) {
+                release(request, true);
+            }
+        }
     }
 
     @Override

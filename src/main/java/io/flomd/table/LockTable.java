@@ -8,6 +8,7 @@ import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Delivery;
 import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LeaseView;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
@@ -21,6 +22,7 @@ import io.flomd.table.model.ViewQuery;
 import io.flomd.table.model.WaitStatus;
 import io.flomd.table.timestamp.TableZone;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
@@ -471,6 +473,27 @@ public final class LockTable {
     public LockEffect.@Nullable LeaseReply lease(LeaseKey key, long request) {
         Lease.Request found = leases.find(key, request);
         return found == null ? null : leases.views.statusOf(found);
+    }
+
+    /** Returns the numbers of the lease's waiting requests. */
+    public List<Long> waitingRequests(LeaseKey key) {
+        Lease lease = leases.find(key);
+        List<Long> numbers = new ArrayList<>();
+        if (lease != null) {
+            for (Lease.Request request : lease.requests.values()) {
+                if (!request.isHeld()) {
+                    numbers.add(request.number());
+                }
+            }
+        }
+        return numbers;
+    }
+
+    /** Whether an open lease has released or withdrawn this request, or no longer remembers how it has ended. */
+    public boolean isReleased(LeaseKey key, long request) {
+        Lease lease = leases.find(key);
+        RequestOutcome end = lease == null ? null : lease.ended.of(request);
+        return end != null && (end.status() == LeaseStatus.RELEASED || end.status() == LeaseStatus.FORGOTTEN);
     }
 
     /** Returns the delivery of a request's grant. A finished request has nothing left to deliver. */

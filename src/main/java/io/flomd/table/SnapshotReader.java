@@ -196,11 +196,15 @@ public final class SnapshotReader {
                     readInt(),
                     readBoolean() ? readParent() : null));
         }
-        List<Long> beside = new ArrayList<>();
+        return new Compound(parts, readLongs(), readBoolean());
+    }
+
+    List<Long> readLongs() {
+        List<Long> values = new ArrayList<>();
         for (int left = readCount(); left > 0; left--) {
-            beside.add(readLong());
+            values.add(readLong());
         }
-        return new Compound(parts, beside, readBoolean());
+        return values;
     }
 
     private Parent readParent() {

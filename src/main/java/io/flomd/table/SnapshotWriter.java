@@ -16,6 +16,7 @@ import io.flomd.table.model.StopTime;
 import io.flomd.table.timestamp.TableZone;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes values; equal values have equal bytes. */
@@ -150,9 +151,13 @@ public final class SnapshotWriter {
             writeInt(part.lifespanMillis());
             writeParent(part.parent());
         }
-        writeInt(compound.beside().size());
-        compound.beside().forEach(this::writeLong);
+        writeLongs(compound.beside());
         writeBoolean(compound.downgrades());
+    }
+
+    void writeLongs(List<Long> values) {
+        writeInt(values.size());
+        values.forEach(this::writeLong);
     }
 
     private void writeParent(@Nullable Parent parent) {

@@ -175,4 +175,9 @@ public record TableRules(int level) {
     public boolean hasStopTimes() {
         return level >= 8;
     }
+
+    /** Whether the waiters of a process that has ended can be withdrawn without an effect on its lease. */
+    public boolean withdrawsDeadWaiters() {
+        return level >= 8;
+    }
 }

@@ -89,7 +89,7 @@ final class FastRequestParser {
                         null,
                         request == 0
                                 ? null
-                                : new LeaseRequestAttributes(null, null, request, limitMillis, 0, 0, false, null),
+                                : new LeaseRequestAttributes(null, null, request, limitMillis, 0, 0, false, null, null),
                         task,
                         null);
     }

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param isDetached whether the message concerns locks that stay with the lease after their client has exited. A
  *     shorter {@code ttlMillis} then shortens the lease, and the answer reports any lost locks
  * @param attach the number and local address of the connection whose end shows that the client has crashed, or null
+ * @param watch the local address of the connection whose end withdraws its waiting requests, {@link #LOCAL} for a Unix
+ *     socket, or null
  */
 public record LeaseRequestAttributes(
         @Nullable String secret,
@@ -26,9 +28,13 @@ public record LeaseRequestAttributes(
         long holdMillis,
         long keepMillis,
         boolean isDetached,
-        @Nullable String attach) {
+        @Nullable String attach,
+        @Nullable String watch) {
     /** Represents an invalid number, so that the server can send an error instead of closing the connection. */
     public static final long NO_NUMBER = Long.MIN_VALUE;
+
+    /** Stands for the address of a Unix socket. */
+    public static final String LOCAL = "local";
 
     public LeaseRequestAttributes(
             @Nullable String secret,
@@ -37,7 +43,7 @@ public record LeaseRequestAttributes(
             long limitMillis,
             long holdMillis,
             long keepMillis) {
-        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, false, null);
+        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, false, null, null);
     }
 
     public LeaseRequestAttributes(
@@ -48,11 +54,11 @@ public record LeaseRequestAttributes(
             long holdMillis,
             long keepMillis,
             boolean isDetached) {
-        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, isDetached, null);
+        this(secret, ttlMillis, request, limitMillis, holdMillis, keepMillis, isDetached, null, null);
     }
 
     public static LeaseRequestAttributes ofDetached(String secret, @Nullable Long ttlMillis) {
-        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, true, null);
+        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, true, null, null);
     }
 
     public static LeaseRequestAttributes ofLease(String secret, @Nullable Long ttlMillis) {
@@ -60,6 +66,10 @@ public record LeaseRequestAttributes(
     }
 
     public static LeaseRequestAttributes ofAttached(String secret, @Nullable Long ttlMillis, String attach) {
-        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, false, attach);
+        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, false, attach, null);
+    }
+
+    public static LeaseRequestAttributes ofWatched(String secret, @Nullable Long ttlMillis, String watch) {
+        return new LeaseRequestAttributes(secret, ttlMillis, 0, 0, 0, 0, false, null, watch);
     }
 }

@@ -64,6 +64,7 @@ enum MarkupName {
     LOCKS,
     DETACHED,
     ATTACH,
+    WATCH,
     PROMISE,
     RESUME,
     BOOT,

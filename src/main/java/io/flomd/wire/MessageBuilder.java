@@ -259,7 +259,8 @@ final class MessageBuilder {
                         exact(HOLD),
                         exact(KEEP),
                         secret != null && exact(MarkupName.DETACHED) == 1,
-                        text(MarkupName.ATTACH));
+                        text(MarkupName.ATTACH),
+                        text(MarkupName.WATCH));
     }
 
     private @Nullable LeaseReplyAttributes leaseReply() throws MalformedMessageException {

@@ -195,6 +195,10 @@ public final class MessageWriter {
                 sink,
                 MarkupName.ATTACH.attribute,
                 request.lease() == null ? null : request.lease().attach());
+        putUnlessNull(
+                sink,
+                MarkupName.WATCH.attribute,
+                request.lease() == null ? null : request.lease().watch());
         sink.put(CLOSE);
     }
 

@@ -125,6 +125,7 @@ class CommandCodecTest {
                 new LeaseCommand.End(LEASE, 19),
                 new LeaseCommand.Attach(LEASE, 3, 20),
                 new LeaseCommand.Abandon(LEASE, 3, 20, 7),
+                new LeaseCommand.Withdraw(LEASE, 20, List.of(5L, 3L)),
                 new LeaseCommand.Deliver(LEASE, 3, 20, Delivery.SENT),
                 new LeaseCommand.Retire(LEASE, 20));
     }

@@ -169,6 +169,7 @@ class GoldenTraceTest {
         Trace trace = LeaseTraces.withCrashes(
                 index % 8 == 2 ? LeaseTraces.withRecoveries(random) : CompoundTraces.withDeadlocks(random), random);
         trace = level >= 8 ? StopTraces.withStopTimes(trace, random) : trace;
+        trace = level >= 8 ? LeaseTraces.withWithdrawals(trace, random) : trace;
         return commandsOf(level >= 6 ? LeaseTraces.withDeliveries(trace, random) : trace);
     }
 

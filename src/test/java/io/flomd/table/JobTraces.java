@@ -100,6 +100,13 @@ final class JobTraces {
                     add(new LeaseCommand.Release(key, number, nowMicros, false));
                 }
                 case 3 -> stage++;
+                case 4 -> {
+                    if (table.level() >= 8) {
+                        add(new LeaseCommand.Withdraw(key, nowMicros, oneIn(2) ? List.of() : List.of(1L)));
+                    } else {
+                        tell(anyOf(List.of(Step.values())));
+                    }
+                }
                 default -> tell(anyOf(List.of(Step.values())));
             }
         }

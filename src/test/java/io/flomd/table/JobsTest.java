@@ -193,6 +193,17 @@ class JobsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"7, HOST_WAITS", "8, RUNNING"})
+    void deadWaiterGivesUpThePlaceOfItsHostFromTableLevel8On(int level, JobVerdict verdict) {
+        table = new LockTable(level, LIMITS, TableZone.UTC, 1);
+        new Caller("a").begin(LockMode.EX);
+        Caller dead = new Caller("b");
+        dead.tell(Step.WAIT);
+        apply(new LeaseCommand.Withdraw(dead.key, 0, List.of()));
+        assertThat(new Caller("b").tell(Step.WAIT)).isEqualTo(verdict);
+    }
+
+    @ParameterizedTest
     @CsvSource({"333333, -1, false", "333334, -1, true", "1, 0, true"})
     void blockerIsSilentAfterAMissedRenewalOrAnOutage(long nowMicros, long outageMicros, boolean isSilent) {
         new Caller("a").begin(LockMode.EX);

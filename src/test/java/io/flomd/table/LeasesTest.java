@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
@@ -18,6 +19,7 @@ import io.flomd.table.model.SessionId;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.TableLimit;
 import io.flomd.table.timestamp.TableZone;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -263,6 +265,31 @@ class LeasesTest {
         assertThat(table.hasOverdueWork()).isTrue();
         assertThat(pass(30)).containsExactly("ended 3 EXPIRED");
         assertThat(table.hasOverdueWork()).isFalse();
+    }
+
+    @Test
+    void withdrawsOnlyTheNamedWaitersAndDoesNotRenewTheLease() {
+        open(ANNA, 30);
+        for (int number = 1; number <= 3; number++) {
+            acquire(ANNA, number, "a", LockTimes.NONE);
+        }
+        pass(20);
+
+        apply(new LeaseCommand.Withdraw(ANNA, 0, List.of(9L, 2L, 1L)));
+
+        assertThat(table.waitingRequests(ANNA)).containsExactly(3L);
+        assertThat(table.lease(ANNA, 1).status()).isEqualTo(LeaseStatus.HELD);
+        assertThat(pass(29)).isEmpty();
+        assertThat(pass(30)).contains("ended 2 EXPIRED");
+    }
+
+    @Test
+    void limitsTheRequestsOfOneWithdrawal() {
+        int most = LeaseCommand.Withdraw.MAX_NUMBERS;
+        assertThat(apply(new LeaseCommand.Withdraw(ANNA, 0, Collections.nCopies(most, 1L))))
+                .containsExactly("stands 0 NO_LEASE");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new LeaseCommand.Withdraw(ANNA, 0, Collections.nCopies(most + 1, 1L)));
     }
 
     private List<String> open(LeaseKey key, long seconds) {

@@ -88,6 +88,19 @@ class LockTableModelTest {
     }
 
     @Test
+    void matchesReferenceModelWhenWaitersDie() {
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withWithdrawals(LeaseTraces.mixed(random), random),
+                this::agreesWithReference);
+        Seeds.check(
+                TRACES_WITH_LEASES,
+                random -> LeaseTraces.withWithdrawals(CompoundTraces.of(random), random),
+                this::agreesOnCompoundRequests);
+        seen.require(Occurrences.WITHDRAWN_WAITER);
+    }
+
+    @Test
     void matchesReferenceModelWhenNodesAreLost() {
         Seeds.check(TRACES_PER_TYPE, Traces::mixed, trace -> {
             LockTable table = trace.newTable();

@@ -116,6 +116,21 @@ public final class LeaseTraces {
         return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
     }
 
+    /** Returns the trace with withdrawals, whose requests may be waiting, held, finished or unknown. */
+    public static Trace withWithdrawals(Trace trace, Random random) {
+        List<LockCommand> steps = new ArrayList<>();
+        for (LockCommand step : trace.steps()) {
+            steps.add(step);
+            if (step instanceof LeaseCommand.Acquire of && random.nextInt(5) == 0) {
+                List<Long> numbers = random.longs(random.nextInt(4), of.number() - 2, of.number() + 2)
+                        .boxed()
+                        .toList();
+                steps.add(new LeaseCommand.Withdraw(of.key(), of.nowMicros(), numbers));
+            }
+        }
+        return new Trace(trace.limits(), trace.zone(), trace.firstToken(), steps);
+    }
+
     /** Returns the trace with keep times that depend on deliveries, which may be missing, repeated or premature. */
     public static Trace withDeliveries(Trace trace, Random random) {
         List<LockCommand> steps = new ArrayList<>();

@@ -21,6 +21,7 @@ public final class Occurrences {
 
     public static final String LEASE_ENDED_BY_RECOVERY = "a recovery that ends a lease";
     public static final String UNCONFIRMED_DELIVERY = "a grant that was sent but not received";
+    public static final String WITHDRAWN_WAITER = "a waiter that has left with its process";
     public static final String OVERDUE_WORK = "work that a command has left for later";
 
     private final Set<Object> events = ConcurrentHashMap.newKeySet();
@@ -64,6 +65,10 @@ public final class Occurrences {
                 command instanceof LeaseCommand.Deliver sent
                         && table.delivery(sent.key(), sent.number()) == Delivery.SENT,
                 UNCONFIRMED_DELIVERY);
+        noteIf(
+                command instanceof LeaseCommand.Withdraw
+                        && effects.stream().anyMatch(LockEffect.WaitEnded.class::isInstance),
+                WITHDRAWN_WAITER);
         return effects;
     }
 

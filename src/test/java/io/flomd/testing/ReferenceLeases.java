@@ -302,6 +302,23 @@ final class ReferenceLeases implements LeaseCommand.Handler<@Nullable Void> {
     }
 
     @Override
+    public @Nullable Void onWithdraw(LeaseCommand.Withdraw command) {
+        ReferenceLease lease = lease(command.key());
+        if (lease == null) {
+            answerNoLease(command.key(), 0);
+            return null;
+        }
+        for (long number : command.numbers()) {
+            Request request = lease.request(number);
+            if (request != null && request.status == LeaseStatus.WAITING) {
+                giveBack(lease, request, true);
+            }
+        }
+        answer(lease.key, 0, LeaseStatus.RENEWED, null, Math.max(0, lease.endsMicros - monotonicMicros));
+        return null;
+    }
+
+    @Override
     public @Nullable Void onDeliver(LeaseCommand.Deliver command) {
         ReferenceLease lease = lease(command.key());
         if (lease == null) {

@@ -29,7 +29,7 @@ class FastRequestParserFuzzTest extends FuzzHarness {
                     true,
                     null,
                     null,
-                    new LeaseRequestAttributes(null, null, 7, 500, 0, 0, false, null),
+                    new LeaseRequestAttributes(null, null, 7, 500, 0, 0, false, null, null),
                     "task",
                     null));
 

@@ -65,6 +65,12 @@ public final class Refusals {
                 new ServerUnavailableException("server " + server + " is shutting down", null));
     }
 
+    /** Creates the exception for a server that has taken this process for dead. */
+    public static FlomException withdrawn(String server) {
+        return FailureKind.TURNED_AWAY.mark(
+                new ServerUnavailableException("server " + server + " has withdrawn the request", null));
+    }
+
     /** Creates the exception for a stand-in that cannot know the sessions of the permanent server. */
     public static FlomException temporary(String server) {
         return new FlomException(ReturnCode.CONNECTION_CLOSED, "server " + server + " is only a temporary server");

@@ -23,13 +23,16 @@ enum LeaseAnswer {
     PART_LOST,
     /** Like {@link #PART_LOST}, but the return code shows that the request had not been granted yet. */
     PART_REFUSED,
-    /** The request was refused or released, or has expired. Unknown states are treated the same way. */
+    /** The request was released or is forgotten. If it was waiting, the server has taken this process for dead. */
+    RELEASED,
+    /** The request was refused, or has expired. Unknown states are treated the same way. */
     ENDED;
 
     static LeaseAnswer of(LockAnswer answer, LeaseReplyAttributes attributes) {
         return switch (attributes.state()) {
             case "held" -> HELD;
             case "waiting" -> WAITING;
+            case "released", "forgotten" -> RELEASED;
             case "other-request" -> OTHER_REQUEST;
             case LeaseReplyAttributes.BAD_VALUE -> BAD_VALUE;
             case LeaseReplyAttributes.RETIRED -> RETIRED;

@@ -14,6 +14,7 @@ import io.flomd.client.transport.DaemonThread;
 import io.flomd.wire.FlomMessage;
 import io.flomd.wire.FlomMessage.LockAnswer;
 import io.flomd.wire.HostBoot;
+import io.flomd.wire.LeaseRequestAttributes;
 import io.flomd.wire.PromiseAttributes;
 import java.util.Objects;
 import java.util.Queue;
@@ -164,10 +165,12 @@ final class LeaseConnection extends LeaseLink {
         return connection.isFlomd() || Acquisition.fits(reporting) ? reporting : message;
     }
 
-    /** Builds a message of a session. It attaches the lease to the connection if crash detection is on. */
+    /** Builds a message of a session. It lets the server recognize the end of this process. */
     private static FlomMessage.LockRequest onWire(
             ClientSettings settings, Connection connection, LeaseLink.Message asked) {
-        String address = asked.attachment() > 0 && settings.crashDetection() ? connection.attach() : null;
+        String address = asked.attachment() > 0
+                ? Objects.requireNonNullElse(connection.attach(), LeaseRequestAttributes.LOCAL)
+                : null;
         FlomMessage.LockRequest message = asked.onWire(settings, address, settings.process());
         // The original server exits on a long message.
         if (connection.isFlomd() || Acquisition.fits(message)) {

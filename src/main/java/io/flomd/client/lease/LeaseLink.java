@@ -31,7 +31,8 @@ abstract class LeaseLink {
      * A message about a lease itself, as opposed to one of its locks.
      *
      * @param ttlMillis the new time to live; 0 ends the lease, and null renews it
-     * @param attachment the number with which crash detection attaches the lease to this connection, or 0
+     * @param attachment the number of this connection among those of the lease, or 0 if the message says nothing about
+     *     the end of the process
      * @param givenUp the highest promise on which the client no longer relies
      * @param coversLocks whether the state of every lock was sent on this connection before the message
      */
@@ -43,11 +44,20 @@ abstract class LeaseLink {
             long givenUp,
             boolean coversLocks,
             long sentNanos) {
-        /** Builds the message. The address is that of the connection if the lease is attached to it, or null. */
+        /**
+         * Builds the message.
+         *
+         * @param address the local address of the connection whose end shows that of the process, or null
+         */
         FlomMessage.LockRequest onWire(ClientSettings settings, @Nullable String address, @Nullable String process) {
-            LeaseRequestAttributes attributes = address == null
-                    ? LeaseRequestAttributes.ofLease(secret, ttlMillis)
-                    : LeaseRequestAttributes.ofAttached(secret, ttlMillis, attachment + "@" + address);
+            LeaseRequestAttributes attributes;
+            if (address == null) {
+                attributes = LeaseRequestAttributes.ofLease(secret, ttlMillis);
+            } else if (settings.crashDetection() && !address.equals(LeaseRequestAttributes.LOCAL)) {
+                attributes = LeaseRequestAttributes.ofAttached(secret, ttlMillis, attachment + "@" + address);
+            } else {
+                attributes = LeaseRequestAttributes.ofWatched(secret, ttlMillis, address);
+            }
             FlomMessage.LockRequest message = LeaseRpc.message(settings, attributes, process);
             if (purpose == Purpose.REVOKE) {
                 return message;

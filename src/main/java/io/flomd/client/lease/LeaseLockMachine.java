@@ -52,7 +52,10 @@ final class LeaseLockMachine {
         REFUSED,
         /** No server accepted the request in time. */
         FAILED,
-        /** The lease was lost or the server shut down before the request was decided. The request may be retried. */
+        /**
+         * The lease was lost, or the server shut down or withdrew the request, before it was decided. The request may
+         * be retried.
+         */
         DISCONNECTED,
         /** The lock was lost completely, or a server has confirmed its release. */
         ENDED;
@@ -242,6 +245,7 @@ final class LeaseLockMachine {
                 yield kind == LeaseAnswer.PART_LOST ? sending(State.RELEASING, effects) : State.REFUSED;
             }
             case RETIRED -> State.DISCONNECTED;
+            case RELEASED -> request.mayWait() && state != State.ACCEPTING ? State.DISCONNECTED : State.REFUSED;
             case BAD_VALUE -> state == State.ACCEPTING ? sending(State.RELEASING, effects) : State.REFUSED;
             case OTHER_REQUEST, ENDED -> State.REFUSED;
         };
@@ -273,7 +277,7 @@ final class LeaseLockMachine {
             }
             case OTHER_REQUEST -> refuseMode(asked, effects) ? state : losing(State.ENDED, effects);
             case PART_LOST, PART_REFUSED -> losing(State.LOST, effects);
-            case RETIRED, ENDED -> losing(State.ENDED, effects);
+            case RETIRED, RELEASED, ENDED -> losing(State.ENDED, effects);
         };
     }
 
@@ -293,7 +297,7 @@ final class LeaseLockMachine {
                 yield afterUnconfirmedMessage(asked, effects);
             }
             case PART_LOST, PART_REFUSED -> afterUnconfirmedMessage(asked, effects);
-            case RETIRED, ENDED -> State.ENDED;
+            case RETIRED, RELEASED, ENDED -> State.ENDED;
         };
     }
 

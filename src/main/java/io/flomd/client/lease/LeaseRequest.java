@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call that acquires a lock through a {@link LeaseSession}, and the lock that results from it. Its
  * {@link LeaseLockMachine} interprets the answers, and its {@link Patience} limits the wait. If the lease is lost or
- * the server drains before the grant, the request starts again with a new number.
+ * the server drains or withdraws the request before the grant, the request starts again with a new number.
  *
  * <p>The class has no clock, threads or sockets. Not thread-safe.
  */
@@ -167,7 +167,12 @@ final class LeaseRequest {
             case SENT, QUEUED, ACCEPTING -> {}
             case HELD, LOST -> grant = answer;
             case REFUSED -> failure = () -> Refusals.of(request, from, answer);
-            case DISCONNECTED -> restartLater(Refusals.shuttingDown(from), nowNanos);
+            case DISCONNECTED ->
+                restartLater(
+                        attributes.state().equals(LeaseReplyAttributes.RETIRED)
+                                ? Refusals.shuttingDown(from)
+                                : Refusals.withdrawn(from),
+                        nowNanos);
             case KEEPING, RELEASING, FAILED, ENDED ->
                 // The keep time was refused, or a lock was revoked before the grant arrived.
                 failure = () -> answer.rc() == ReturnCode.INVALID_OPTION.code()

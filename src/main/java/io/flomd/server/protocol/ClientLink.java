@@ -1,5 +1,6 @@
 package io.flomd.server.protocol;
 
+import io.flomd.table.model.SessionId;
 import java.net.SocketAddress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -72,4 +73,7 @@ public interface ClientLink {
 
     /** Runs the action if the connection comes directly from this address, and ends as it does when a process dies. */
     default void watchProcess(String clientAddress, Runnable onGone) {}
+
+    /** Runs the action when this connection ends, if it is the last Unix socket on which the lease is watched. */
+    default void watchLocalProcess(SessionId lease, Runnable onGone) {}
 }

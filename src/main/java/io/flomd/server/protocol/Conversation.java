@@ -247,11 +247,20 @@ public final class Conversation {
      * See {@link ClientLink#watchProcess}. An unhandled message might announce the close, so it suppresses the action.
      */
     void watchProcess(String clientAddress, Runnable onGone) {
-        link.watchProcess(clientAddress, () -> {
+        link.watchProcess(clientAddress, unlessAnnounced(onGone));
+    }
+
+    /** Like {@link #watchProcess}, for {@link ClientLink#watchLocalProcess}. */
+    void watchLocalProcess(SessionId lease, Runnable onGone) {
+        link.watchLocalProcess(lease, unlessAnnounced(onGone));
+    }
+
+    private Runnable unlessAnnounced(Runnable onGone) {
+        return () -> {
             if (isLive() && !reader.hasNext()) {
                 onGone.run();
             }
-        });
+        };
     }
 
     public SessionId sessionId() {

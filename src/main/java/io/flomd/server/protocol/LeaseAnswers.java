@@ -175,6 +175,10 @@ final class LeaseAnswers {
         return encoder.answer(LockAnswer.LATER, ReturnCode.OK, null, LockAnswers.attributesOf(effect, null));
     }
 
+    byte[] withdrawn(long request) {
+        return lost(ReturnCode.LOCK_BUSY, MeterNames.of(LeaseStatus.RELEASED), request, "it was withdrawn");
+    }
+
     byte[] expired(long request) {
         return lost(ReturnCode.LOCK_BUSY, MeterNames.of(LeaseStatus.EXPIRED), request, "its hold time expired");
     }

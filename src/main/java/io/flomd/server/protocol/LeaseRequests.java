@@ -91,6 +91,8 @@ final class LeaseRequests implements LockEffect.SessionHandler {
 
     /** Set while the lease is attached to this connection. */
     private @Nullable LeaseAttachment attachment;
+    /** Null unless the client has asked for its process to be watched. */
+    private @Nullable WatchedWaiters watched;
     /**
      * The client that blocks the current request, saved until the engine's reply to that request arrives. Null if there
      * is no such client or it is unknown.
@@ -131,6 +133,9 @@ final class LeaseRequests implements LockEffect.SessionHandler {
     void onUnlock(Unlock unlock) {
         String error = RequestValidator.checkNumber(unlock.request());
         LeaseKey lease = key;
+        if (watched != null) {
+            watched.onReleased(unlock.request());
+        }
         if (error != null || lease == null) {
             refuse(answers.badValue(unlock.request(), error));
         } else if (unlock.background()) {
@@ -148,6 +153,9 @@ final class LeaseRequests implements LockEffect.SessionHandler {
             context.traces().onSessionEnded(effect.session());
         }
         if (handle != null && usesLease(effect.session())) {
+            if (watched != null && watched.onEffect(effect) && effect instanceof LockEffect.WaitEnded ended) {
+                notifyClient(answers.withdrawn(ended.request()));
+            }
             effect.deliverTo(this);
         }
     }
@@ -166,6 +174,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         boot = 0;
         outstandingPromise = 0;
         attachment = null;
+        watched = null;
         mayExist = false;
         if (handle != null) {
             handle.close();
@@ -206,6 +215,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         if (attributes.request() == 0 || attributes.ttlMillis() != null) {
             changeLease(lease, request, attributes);
             attach(lease, attributes.attach());
+            watch(lease, attributes.watch());
         }
         if (request.stop() != null) {
             // A client repeats this with each renewal, so a table level without stop times needs no retry here.
@@ -228,6 +238,25 @@ final class LeaseRequests implements LockEffect.SessionHandler {
                     wanted.onProcessGone(engine, lease, context.leases());
                 }
             });
+        }
+    }
+
+    /** A watch lasts as long as the connection uses the lease. An attachment includes it. */
+    private void watch(LeaseKey lease, @Nullable String address) {
+        if (address == null || watched != null || attachment != null) {
+            return;
+        }
+        WatchedWaiters waiters = new WatchedWaiters(engine, lease);
+        watched = waiters;
+        Runnable onGone = () -> {
+            if (waiters.equals(watched)) {
+                waiters.onProcessGone();
+            }
+        };
+        if (address.equals(LeaseRequestAttributes.LOCAL)) {
+            conversation.watchLocalProcess(lease.session(), onGone);
+        } else {
+            conversation.watchProcess(address, onGone);
         }
     }
 
@@ -281,6 +310,9 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         if (verdict instanceof Verdict.Admitted admitted) {
             context.traces()
                     .onLeaseRequest(conversation.client(), lease.session(), number, wanted, request.traceparent());
+            if (watched != null) {
+                watched.onRequested(number);
+            }
             submit(lease, ReplyKind.STATE, open -> open.acquire(number, wanted, admitted.times()));
         } else {
             turnAway(verdict, number);

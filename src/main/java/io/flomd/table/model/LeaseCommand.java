@@ -2,11 +2,12 @@ package io.flomd.table.model;
 
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.ResourceName;
+import java.util.List;
 
 /**
  * A command of a client for its lease. Clients may repeat it through any node, because the lease key and the request
  * number identify it. The table answers each command with one {@link LockEffect.LeaseReply}. All commands except
- * {@link End}, {@link Abandon}, {@link Deliver} and {@link Retire} renew the lease.
+ * {@link End}, {@link Abandon}, {@link Withdraw}, {@link Deliver} and {@link Retire} renew the lease.
  */
 public sealed interface LeaseCommand extends LockCommand {
     LeaseKey key();
@@ -185,6 +186,29 @@ public sealed interface LeaseCommand extends LockCommand {
         }
     }
 
+    /**
+     * Reports that the process behind some requests is gone. Those that still wait are withdrawn in the given order,
+     * and the lease loses its places among the waiters of scheduled jobs. From table level 8 on.
+     */
+    record Withdraw(LeaseKey key, long nowMicros, List<Long> numbers) implements LeaseCommand {
+        /** Bounds the size and the work of one command. */
+        public static final int MAX_NUMBERS = 1_000;
+
+        /** @throws IllegalArgumentException if there are more than {@link #MAX_NUMBERS} numbers */
+        public Withdraw {
+            if (numbers.size() > MAX_NUMBERS) {
+                throw new IllegalArgumentException(
+                        "a command can withdraw at most " + MAX_NUMBERS + " requests, not " + numbers.size());
+            }
+            numbers = List.copyOf(numbers);
+        }
+
+        @Override
+        public <R> R acceptLease(Handler<R> handler) {
+            return handler.onWithdraw(this);
+        }
+    }
+
     /** Advances the delivery of a granted request. It has no effect on any other request. From table level 6 on. */
     record Deliver(LeaseKey key, long number, long nowMicros, Delivery delivery) implements LeaseCommand {
         @Override
@@ -211,6 +235,8 @@ public sealed interface LeaseCommand extends LockCommand {
         R onAttach(Attach command);
 
         R onAbandon(Abandon command);
+
+        R onWithdraw(Withdraw command);
 
         R onDeliver(Deliver command);
     }

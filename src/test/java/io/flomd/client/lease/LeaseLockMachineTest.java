@@ -40,6 +40,7 @@ class LeaseLockMachineTest {
             SENT      | RETIRED       | DISCONNECTED                  | DISCONNECTED
             SENT      | PART_LOST     | RELEASING SEND                | RELEASING SEND
             SENT      | PART_REFUSED  | REFUSED                       | REFUSED
+            SENT      | RELEASED      | DISCONNECTED                  | DISCONNECTED
             SENT      | ENDED         | REFUSED                       | REFUSED
             QUEUED    | HELD          | HELD                          | HELD
             QUEUED    | WAITING       | QUEUED QUEUED                 | QUEUED QUEUED
@@ -48,6 +49,7 @@ class LeaseLockMachineTest {
             QUEUED    | RETIRED       | DISCONNECTED                  | DISCONNECTED
             QUEUED    | PART_LOST     | RELEASING SEND                | RELEASING SEND
             QUEUED    | PART_REFUSED  | REFUSED                       | REFUSED
+            QUEUED    | RELEASED      | DISCONNECTED                  | DISCONNECTED
             QUEUED    | ENDED         | REFUSED                       | REFUSED
             ACCEPTING | HELD          | HELD                          | ACCEPTING
             ACCEPTING | WAITING       | QUEUED QUEUED                 | QUEUED QUEUED
@@ -56,6 +58,7 @@ class LeaseLockMachineTest {
             ACCEPTING | RETIRED       | DISCONNECTED                  | DISCONNECTED
             ACCEPTING | PART_LOST     | RELEASING SEND                | RELEASING SEND
             ACCEPTING | PART_REFUSED  | REFUSED                       | REFUSED
+            ACCEPTING | RELEASED      | REFUSED                       | REFUSED
             ACCEPTING | ENDED         | REFUSED                       | REFUSED
             HELD      | HELD          | HELD                          | HELD
             HELD      | WAITING       | RELEASING SEND LOST           | RELEASING SEND LOST
@@ -64,6 +67,7 @@ class LeaseLockMachineTest {
             HELD      | RETIRED       | ENDED LOST                    | ENDED LOST
             HELD      | PART_LOST     | LOST LOST                     | LOST LOST
             HELD      | PART_REFUSED  | LOST LOST                     | LOST LOST
+            HELD      | RELEASED      | ENDED LOST                    | ENDED LOST
             HELD      | ENDED         | ENDED LOST                    | ENDED LOST
             LOST      | HELD          | LOST                          | LOST
             LOST      | WAITING       | RELEASING SEND                | RELEASING SEND
@@ -72,6 +76,7 @@ class LeaseLockMachineTest {
             LOST      | RETIRED       | ENDED                         | ENDED
             LOST      | PART_LOST     | LOST                          | LOST
             LOST      | PART_REFUSED  | LOST                          | LOST
+            LOST      | RELEASED      | ENDED                         | ENDED
             LOST      | ENDED         | ENDED                         | ENDED
             KEEPING   | HELD          | RELEASING SEND TIME_CONFIRMED | KEEPING
             KEEPING   | WAITING       | KEEPING                       | KEEPING
@@ -80,6 +85,7 @@ class LeaseLockMachineTest {
             KEEPING   | RETIRED       | ENDED                         | KEEPING
             KEEPING   | PART_LOST     | RELEASING SEND                | KEEPING
             KEEPING   | PART_REFUSED  | RELEASING SEND                | KEEPING
+            KEEPING   | RELEASED      | ENDED                         | KEEPING
             KEEPING   | ENDED         | ENDED                         | KEEPING
             RELEASING | HELD          | RELEASING                     | RELEASING
             RELEASING | WAITING       | RELEASING                     | RELEASING
@@ -88,6 +94,7 @@ class LeaseLockMachineTest {
             RELEASING | RETIRED       | ENDED                         | RELEASING
             RELEASING | PART_LOST     | ENDED                         | RELEASING
             RELEASING | PART_REFUSED  | ENDED                         | RELEASING
+            RELEASING | RELEASED      | ENDED                         | RELEASING
             RELEASING | ENDED         | ENDED                         | RELEASING
             """;
 
@@ -108,7 +115,8 @@ class LeaseLockMachineTest {
             case RETIRED -> "retired";
             case PART_LOST -> "revoked";
             case PART_REFUSED -> "parent-ended";
-            case ENDED -> "released";
+            case RELEASED -> "released";
+            case ENDED -> "refused";
         };
         ReturnCode code = answer == LeaseAnswer.PART_REFUSED ? ReturnCode.LOCK_BUSY : ReturnCode.LOCK_CANT_LOCK;
         LeaseReplyAttributes attributes = new LeaseReplyAttributes(word, 1, leftMillis, null);
