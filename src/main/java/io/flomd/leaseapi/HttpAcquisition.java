@@ -79,14 +79,18 @@ final class HttpAcquisition {
     Mono<ApiRoute.Reply> run(Admission admission, ConcurrencyLimit polls) {
         LockTimes times = call.delivery().track(admit(admission));
         Duration maxPoll = request.find(LeaseParameters.POLL).orElse(DEFAULT_POLL);
-        Duration poll = wanted.mayWait() ? maxPoll : Duration.ZERO;
+        Duration poll = takeOver == null && wanted.mayWait() ? maxPoll : Duration.ZERO;
         Mono<LeaseReply> submitted = Mono.defer(() -> {
             StoredParts.requireNone(call, number);
             traceAndAudit();
             return call.acquire(number, wanted, times, poll);
         });
-        Mono<LeaseReply> reply =
-                poll.isZero() ? submitted : polls.limit(submitted.flux()).singleOrEmpty();
+        // A takeover waits for the holders to stop, even without a wait time. It polls only then, so that it can
+        // revoke a lock although that lock's waiters have used up all polls.
+        Mono<LeaseReply> reply = limited(submitted, poll, polls)
+                .flatMap(first -> takeOver != null && awaitsStop(first) && !maxPoll.isZero()
+                        ? limited(call.acquire(number, wanted, times, maxPoll), maxPoll, polls)
+                        : Mono.just(first));
         return request.find(parameters.ttl)
                 .map(ttl -> openLease(ttl).then(reply))
                 .orElse(reply)
@@ -104,6 +108,16 @@ final class HttpAcquisition {
             return admitted.times();
         }
         throw LeaseResponses.notAdmitted(verdict);
+    }
+
+    private static Mono<LeaseReply> limited(Mono<LeaseReply> reply, Duration poll, ConcurrencyLimit polls) {
+        return poll.isZero() ? reply : polls.limit(reply.flux()).singleOrEmpty();
+    }
+
+    /** Whether the reply concerns a takeover that waits for the former holders to stop. */
+    private static boolean awaitsStop(LeaseReply reply) {
+        return reply.status() == LeaseStatus.WAITING
+                && reply.locks().get(0).options().takesOver();
     }
 
     /** Records traces and audit information. It must run before the request is submitted to the engine. */
@@ -144,8 +158,7 @@ final class HttpAcquisition {
         Obstacle obstacle = engine.query(table -> table.obstacle(wanted, reply.session()::equals));
         if (reply.status() != LeaseStatus.WAITING) {
             throw LeaseResponses.failed(reply, wanted, obstacle, call.endReason(reply.request()));
-        } else if (wanted.options().takesOver()
-                && !reply.locks().get(0).options().takesOver()) {
+        } else if (takeOver != null && !awaitsStop(reply)) {
             throw ApiProblem.of(
                     ProblemType.OTHER_REQUEST,
                     "request " + number + " of this lease is still waiting; use a higher request number");

@@ -11,6 +11,7 @@ import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockEffect.LeaseReply;
 import io.flomd.table.model.LockTimes;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import io.flomd.web.ApiRequest;
 import io.flomd.web.credential.Caller;
 import io.netty.channel.EventLoop;
@@ -69,7 +70,40 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
 
     Mono<LeaseReply> open(Duration ttl, boolean shortens) {
         SessionInfo info = info();
-        return shortens ? ask(handle -> handle.openOrShorten(info, ttl)) : ask(handle -> handle.open(info, ttl));
+        Runnable statement = stopTimeStatement();
+        return ask(handle -> {
+            if (shortens) {
+                handle.openOrShorten(info, ttl);
+            } else {
+                handle.open(info, ttl);
+            }
+            statement.run();
+        });
+    }
+
+    Mono<LeaseReply> renew() {
+        return ask(afterStopTime(LeaseHandle::renew));
+    }
+
+    /**
+     * Returns the action that records the request's stop time, unless the table has it. Clients repeat the header, so a
+     * table level without stop times needs no retry.
+     *
+     * @throws io.flomd.web.ApiProblem if the header is invalid
+     */
+    private Runnable stopTimeStatement() {
+        Duration time = request.find(LeaseParameters.STOP_TIME).orElse(null);
+        return time == null
+                ? () -> {}
+                : () -> engine.stateStopTime(key.session(), StopTime.ofMillis(time.toMillis(), false));
+    }
+
+    private Consumer<LeaseHandle> afterStopTime(Consumer<LeaseHandle> command) {
+        Runnable statement = stopTimeStatement();
+        return handle -> {
+            statement.run();
+            command.accept(handle);
+        };
     }
 
     List<LeaseModel.LostLock> lostLocks() {
@@ -92,6 +126,7 @@ record LeaseCall(LockEngine engine, EngineClock clock, ApiRequest request, Lease
      * reply is delayed until the wait ends, but for at most {@code poll}.
      */
     Mono<LeaseReply> acquire(long number, AcquireRequest wanted, LockTimes times, Duration poll) {
-        return LeaseLongPoll.ask(engine, key, loop(), number, poll, handle -> handle.acquire(number, wanted, times));
+        return LeaseLongPoll.ask(
+                engine, key, loop(), number, poll, afterStopTime(handle -> handle.acquire(number, wanted, times)));
     }
 }

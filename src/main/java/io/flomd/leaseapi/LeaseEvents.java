@@ -52,7 +52,7 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                         "streamLeaseEvents",
                         "Stream the lease's events; the lease is renewed while the stream is read")
                 .role(Role.CLIENT)
-                .header(LeaseParameters.SECRET, LeaseParameters.PROMISE, LeaseParameters.BOOT)
+                .header(LeaseParameters.SECRET, LeaseParameters.PROMISE, LeaseParameters.BOOT, LeaseParameters.WATCH)
                 .takes(LeaseParameters.RENEW, LeaseParameters.ATTACH)
                 .problems(
                         ProblemType.NO_SUCH_LEASE,
@@ -66,25 +66,36 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                     boolean renews = request.find(LeaseParameters.RENEW).orElse(true);
                     LeaseAttachment attachment =
                             request.find(LeaseParameters.ATTACH).orElse(null);
+                    String watch = request.find(LeaseParameters.WATCH).orElse(null);
                     Long givenUp = request.find(LeaseParameters.PROMISE).orElse(null);
                     long boot = request.find(LeaseParameters.BOOT).orElse(0L);
                     return polls.limit(LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
                             .subscribeOn(Schedulers.fromExecutor(loop))
-                            .flatMapMany(reply -> attached(
+                            .flatMapMany(reply -> watched(
                                     events(key, loop, reply, renews, givenUp, boot),
                                     key,
                                     attachment,
+                                    watch,
                                     request.channel())));
                 });
     }
 
     /** Watches the client's process until the server ends the stream. */
-    private Flux<String> attached(
-            Flux<String> events, LeaseKey key, @Nullable LeaseAttachment attachment, Channel channel) {
-        if (attachment == null || !attachment.begin(engine, key)) {
+    private Flux<String> watched(
+            Flux<String> events,
+            LeaseKey key,
+            @Nullable LeaseAttachment attachment,
+            @Nullable String watch,
+            Channel channel) {
+        if (attachment != null && attachment.begin(engine, key)) {
+            ProcessEndWatch.begin(
+                    channel, attachment.clientAddress(), () -> attachment.onProcessGone(engine, key, bounds));
+        } else if (watch != null) {
+            ProcessEndWatch.begin(
+                    channel, watch, () -> engine.withdraw(key, engine.query(table -> table.waitingRequests(key))));
+        } else {
             return events;
         }
-        ProcessEndWatch.begin(channel, attachment.clientAddress(), () -> attachment.onProcessGone(engine, key, bounds));
         return events.doOnTerminate(() -> ProcessEndWatch.end(channel));
     }
 

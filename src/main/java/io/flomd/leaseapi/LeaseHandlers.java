@@ -26,7 +26,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         return List.of(
                 ApiRoute.post(LEASE, "openLease", "Open a lease, or renew an existing one")
                         .role(Role.CLIENT)
-                        .header(LeaseParameters.SECRET_OR_NONE)
+                        .header(LeaseParameters.SECRET_OR_NONE, LeaseParameters.STOP_TIME)
                         .body(parameters.ttl, LeaseParameters.NAME)
                         .problems(
                                 ProblemType.LEASE_OVER,
@@ -37,7 +37,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
                         .answer(HttpStatus.OK, "The lease already existed", LeaseModel.Lease.class)
                         .answersOnEventLoop(this::open),
                 ofLease(ApiRoute.put(LEASE, "renewLease", "Renew the lease, but do not open it"))
-                        .header(LeaseParameters.PROMISE)
+                        .header(LeaseParameters.PROMISE, LeaseParameters.STOP_TIME)
                         .body()
                         .answer(HttpStatus.OK, "The lease was renewed", LeaseModel.Lease.class)
                         .answersOnEventLoop(this::renew),
@@ -81,7 +81,7 @@ record LeaseHandlers(LockEngine engine, EngineClock clock, LeaseParameters param
         request.find(LeaseParameters.PROMISE)
                 .filter(number -> number > 0)
                 .ifPresent(number -> engine.endPromise(call.key().session(), number));
-        return call.ask(LeaseHandle::renew).flatMap(reply -> {
+        return call.renew().flatMap(reply -> {
             LeaseView view = engine.query(table -> table.lease(call.key()));
             ApiRoute.Reply response = LeaseResponses.lease(reply, null, call.lostLocks(), view);
             return call.delivery().recordAll(view).thenReturn(response);

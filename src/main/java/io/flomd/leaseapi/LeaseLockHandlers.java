@@ -52,12 +52,13 @@ record LeaseLockHandlers(
                                 ApiRoute.put(
                                         LOCK + "/take-over",
                                         "takeLeaseLockOver",
-                                        "Acquire a lock immediately by revoking it from its holders"),
+                                        "Revoke a lock from its holders, and acquire it as soon as they have stopped"),
                                 LeaseParameters.REQUIRED_REASON)
                         .body(LeaseParameters.KIND)
                         .role(Role.OPERATOR)
                         .answersOnEventLoop(this::takeOver),
-                ofLease(ApiRoute.delete(LOCK, "releaseLeaseLock", "Release the lock, or stop waiting for it"))
+                ofLease(ApiRoute.delete(
+                                LOCK, "releaseLeaseLock", "Release the lock, even a lost one, or stop waiting for it"))
                         .takes(LeaseParameters.NUMBER)
                         .body()
                         .answer(HttpStatus.OK, "The lease no longer holds the lock", LeaseModel.ReturnedLock.class)
@@ -81,7 +82,7 @@ record LeaseLockHandlers(
     private ApiRoute acquiring(ApiRoute route, ApiParameter<String> reason) {
         return ofLease(route)
                 .takes(LeaseParameters.NUMBER)
-                .header(LeaseParameters.TRACEPARENT)
+                .header(LeaseParameters.TRACEPARENT, LeaseParameters.STOP_TIME)
                 .body(LeaseParameters.RESOURCE, LeaseParameters.MODE, LeaseParameters.QUANTITY)
                 .body(LeaseParameters.ELEMENT, LeaseParameters.PRIORITY, LeaseParameters.GROUP, reason)
                 .body(parameters.wait, parameters.hold, parameters.keep, LeaseParameters.LIFESPAN, LeaseParameters.POLL)

@@ -10,6 +10,7 @@ import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.Compound;
 import io.flomd.table.model.Parent;
 import io.flomd.table.model.SessionInfo;
+import io.flomd.table.model.StopTime;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
 import java.time.Duration;
@@ -130,12 +131,27 @@ final class LeaseParameters {
             1,
             Long.MAX_VALUE);
 
+    /** A header, because servers without stop times ignore an unknown header but refuse an unknown parameter. */
+    static final ApiParameter<Duration> STOP_TIME = ApiParameter.time(
+            "Flom-Stop-Time",
+            "How long the lease's locks stay taken after a revocation or a takeover, unless they are released sooner;"
+                    + " 0 until it is sent",
+            Duration.ZERO,
+            Duration.of(StopTime.MAX_MICROS, ChronoUnit.MICROS));
+
     static final ApiParameter<LeaseAttachment> ATTACH = ApiParameter.form(
             "attach",
             "Makes an orderly close of this connection mean that the client has crashed",
             LeaseAttachment.ALLOWED,
             "^" + LeaseAttachment.FORM + "$",
             LeaseAttachment::parse);
+
+    static final ApiParameter<String> WATCH = ApiParameter.form(
+            "Flom-Watch",
+            "Makes an orderly close of this connection withdraw all waiting requests of the lease",
+            "the socket's local address, as in 192.0.2.7:41234",
+            "^" + LeaseAttachment.ADDRESS + "$",
+            text -> text.matches(LeaseAttachment.ADDRESS) ? text : null);
 
     /** The value of {@link #wait} that means no limit. */
     static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();

@@ -144,7 +144,7 @@ class LockOptionsTest {
     void returns409WhenRequestToTakeLockByForceReusesRequestNumber() {
         put(anna, "resource=/turn");
         put(ben, "resource=/turn&wait=1h&poll=0");
-        Answer refused = takeOver("resource=/turn&wait=1h&poll=0&reason=urgent");
+        Answer refused = takeOver("resource=/turn&poll=5m&reason=urgent");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.body().get("detail").asString()).contains("use a higher request number");
     }

@@ -255,7 +255,8 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         return askLease(secret, method, path, form, "Authorization", "Bearer " + OPERATOR);
     }
 
-    private Answer askLease(String secret, String method, String path, String form, String header, String value) {
+    /** Sends a form with a further header to an HTTP route of the lease that has this secret. */
+    public Answer askLease(String secret, String method, String path, String form, String header, String value) {
         return askWith(
                 HttpRequest.BodyPublishers.ofString(form),
                 LOOPBACK,
