@@ -1,4 +1,8 @@
-"""Checks that a crashed holder frees its lock early only with crash detection, and a live one never. Needs root."""
+"""Checks what the end of a process does to its lease. Needs root.
+
+A crashed holder frees its lock early only with crash detection, and a live one never. A crashed waiter always leaves
+its queue.
+"""
 
 from __future__ import annotations
 
@@ -74,6 +78,9 @@ class Site(contextlib.ExitStack):
         meters = "".join(self.get("actuator/prometheus", node) for node in self.nodes)
         return sum(map(int, re.findall(series + r" (\d+)", meters)))
 
+    def waiters(self) -> int:
+        return sum(map(int, re.findall(r"flom_waiters{.*} (\d+)", self.get("actuator/prometheus"))))
+
     def restart(self, node: int) -> None:
         self._processes[node].kill()
         self._processes[node].wait()
@@ -112,6 +119,23 @@ def handover_gaps(site: Site, way: str, detection: bool) -> list[float]:
         gaps[holder.kind] = round(successor.steps()[0] - holder.steps()[-1], 2)
     print(f"{len(site.nodes)} node(s), {site.scheme}, {way}, {detection=}: seconds between jobs: {gaps}", flush=True)
     return list(gaps.values())
+
+
+def check_dead_waiters(site: Site) -> None:
+    """End a waiter of each kind in each way, without crash detection."""
+    variables = site.variables(detection=False)
+    holder = Job("python", variables)
+    holder.await_start()
+    for way in (signal.SIGKILL, signal.SIGTERM):
+        waiters = [Job(kind, variables, holder.name) for kind in KINDS]
+        eventually("the waiters", lambda: site.waiters() == len(KINDS))
+        began = time.monotonic()
+        for waiter in waiters:
+            waiter.process.send_signal(way)
+        eventually("an empty queue", lambda: site.waiters() == 0, EARLIEST_EXPIRY)
+        seconds = time.monotonic() - began
+        print(f"{len(site.nodes)} node(s), {site.scheme}, {way.name}: waiters left in {seconds:.2f} s", flush=True)
+    holder.finish()
 
 
 def check_cuts(site: Site, cuts: int, chance: random.Random) -> None:
@@ -170,6 +194,7 @@ def main() -> None:
             assert all(gap > EARLIEST_EXPIRY for gap in handover_gaps(site, "SIGTERM", detection=False))
             crashes = site.total('flom_leases_ended_total.*"crashed"}')
             assert crashes == 3 * len(KINDS), crashes
+            check_dead_waiters(site)
             check_cuts(site, (100 if nodes == 1 else 400) if arguments.full else 30, chance)
 
 

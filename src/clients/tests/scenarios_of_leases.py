@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
 import signal
+import socket
+import time
 
 from proxy import Delay, drop_request
 from relay import Relay
 from scenarios import await_waiter
-from service import PROJECT, eventually
+from service import CLIENT_TOKEN, PROJECT, Rival, eventually
 from stage import DRIVERS, PROGRAMS, PYTHON, SHORT_TTL_MS, Program, Stage, scenario
 
 # No renewal happens during a scenario, so only the event stream can bring news.
 LONG_TTL_MS = 3_600_000
+# The longest stop time, so only a release can end it during a scenario.
+LONG_STOP_MS = 3_600_000
 # The crowd sends over 30,000 requests.
 CROWD_TIMEOUT = 600
 
@@ -120,13 +126,103 @@ def a_silent_server_is_given_up_after_the_timeout(stage: Stage) -> None:
 
 
 @scenario()
-def a_dead_waiter_leaves_the_queue_and_starts_no_keep_time(stage: Stage) -> None:
+def a_dead_waiter_behind_a_proxy_leaves_the_queue_and_starts_no_keep_time(stage: Stage) -> None:
     rival = stage.rival()
-    driver = stage.driver(url=stage.service.url, ttlMs=SHORT_TTL_MS)
+    driver = stage.driver(ttlMs=SHORT_TTL_MS)
     driver.request(stage.name, keepMs=LONG_TTL_MS)
     await_waiter(stage)
     driver.kill()
     rival.release()
+    assert stage.rival(wait="1m").holds
+
+
+@scenario(alone=True)
+def a_killed_process_leaves_the_queue_but_keeps_its_locks(stage: Stage) -> None:
+    stage.rival()
+    killed = program(stage, "hold_and_wait")
+    await_waiter(stage)
+    killed.process.kill()
+    try:
+        eventually("an empty queue", lambda: not stage.service.waiters(stage.name))
+        assert stage.service.holders(stage.name + "-held"), "the waiter stayed until its lease expired"
+        assert not Rival(stage.service, stage.name + "-held", wait="3s").holds
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(killed.process.pid, signal.SIGKILL)
+
+
+@scenario()
+def a_waiter_keeps_its_place_when_a_proxy_ends_its_connections(stage: Stage) -> None:
+    relay = stage.enter_context(Relay(stage.service.port))
+    rival = stage.rival()
+    driver = stage.driver(url=relay.url, ttlMs=LONG_TTL_MS)
+    driver.request(stage.name)
+    before = await_waiter(stage)
+    relay.cut()
+    eventually("new connections", lambda: len(relay.live) >= 4)
+    assert await_waiter(stage)["request"] == before["request"]
+    rival.release()
+    driver.expect("held")
+
+
+@scenario(*DRIVERS)
+def a_waiter_that_was_taken_for_dead_asks_again(stage: Stage) -> None:
+    rival = stage.rival()
+    driver = stage.driver()
+    driver.request(stage.name)
+    before = await_waiter(stage)
+    with socket.create_connection(("127.0.0.1", stage.service.port)) as stream, stream.makefile("rb") as lines:
+        stream.sendall(
+            f"GET /api/v1/lease/events?renew=false HTTP/1.1\r\nHost: localhost\r\n"
+            f"Authorization: Bearer {CLIENT_TOKEN}\r\nFlom-Lease: {stage.proxy.seen[0].secret}\r\n"
+            f"Flom-Watch: 127.0.0.1:{stream.getsockname()[1]}\r\n\r\n".encode()
+        )
+        assert b"200" in lines.readline()
+        stream.shutdown(socket.SHUT_WR)
+        eventually("a new request", lambda: await_waiter(stage)["request"] != before["request"])
+    rival.release()
+    driver.expect("held")
+
+
+@scenario(*DRIVERS)
+def the_next_holder_starts_when_the_block_of_a_revoked_lock_ends(stage: Stage) -> None:
+    driver = stage.driver(url=stage.service.url, stopTimeMs=LONG_STOP_MS)
+    for reason in ("revoked", "lease-over"):
+        driver.enter(stage.name)
+        if reason == "revoked":
+            stage.service.revoke(stage.name)
+        else:
+            stage.service.end_session(stage.service.holders(stage.name)[0])
+        driver.expect("lost", reason=reason)
+        assert not stage.rival(wait="8s").holds
+        driver.send("leave")
+        driver.expect("error", type="LockLostError", reason=reason)
+        rival = stage.rival()
+        assert rival.holds
+        rival.release()
+
+
+@scenario()
+def a_takeover_waits_for_the_default_stop_time_of_a_holder_that_does_not_stop(stage: Stage) -> None:
+    driver = stage.driver(url=stage.service.url)
+    driver.enter(stage.name)
+    began = time.monotonic()
+    assert stage.service.take_over(stage.name)["state"] == "held"
+    assert time.monotonic() - began > 6.5
+    driver.expect_loss("revoked")
+
+
+@scenario()
+def a_failed_release_is_repeated_after_an_operator_has_ended_the_lease(stage: Stage) -> None:
+    driver = stage.driver(ttlMs=SHORT_TTL_MS, stopTimeMs=LONG_STOP_MS)
+    driver.enter(stage.name)
+    stage.service.end_session(stage.service.holders(stage.name)[0])
+    driver.expect("lost", reason="lease-over")
+    stage.proxy.always = drop_request
+    driver.send("leave")
+    driver.expect("error", type="LockLostError")
+    assert not stage.rival().holds
+    stage.proxy.always = None
     assert stage.rival(wait="1m").holds
 
 

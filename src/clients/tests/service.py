@@ -94,9 +94,11 @@ class Service:
         except AssertionError as error:
             raise AssertionError(f"{error}\n{self._log.read_text()}") from None
 
-    def request(self, method: str, path: str, body: Json | None = None, secret: str | None = None) -> Json:
+    def request(
+        self, method: str, path: str, body: Json | None = None, secret: str | None = None, is_operator: bool = False
+    ) -> Json:
         """Send a request as the client with this lease, or else as an operator."""
-        headers = {"Authorization": f"Bearer {CLIENT_TOKEN if secret else OPERATOR_TOKEN}"}
+        headers = {"Authorization": f"Bearer {CLIENT_TOKEN if secret and not is_operator else OPERATOR_TOKEN}"}
         if secret:
             headers["Flom-Lease"] = secret
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT)
@@ -119,6 +121,10 @@ class Service:
 
     def revoke(self, name: str) -> None:
         self.request("DELETE", f"/api/v1/locks/{self.holders(name)[0]['token']}?reason=seems+stuck")
+
+    def take_over(self, name: str) -> Json:
+        body = {"resource": name, "ttl": "10m", "reason": "urgent", "poll": f"{TIMEOUT - 5}s"}
+        return self.request("PUT", "/api/v1/lease/locks/1/take-over", body, secrets.token_hex(16), is_operator=True)
 
     def end_session(self, claim: Json) -> None:
         self.request("DELETE", f"/api/v1/sessions/{claim['session']}?reason=test")

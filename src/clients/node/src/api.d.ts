@@ -15,6 +15,11 @@ export interface ClientOptions {
   /** How others see this client. Defaults to `user@host program[pid]`. */
   name?: string;
   /**
+   * How long the work needs to stop after an operator has revoked or taken over its lock. The next holder waits for the
+   * release, but at most for this time and a margin of 2 seconds. Defaults to 5,000. With 0, it starts at once.
+   */
+  stopTimeMs?: number;
+  /**
    * Whether the server frees the locks a second after this process has ended, instead of when the lease expires. The
    * default is false. Turn it on only if no child process or database statement can outlive the process, and no proxy
    * preserves the client's address and port.

@@ -13,7 +13,7 @@ const { jobParameters } = require('./job-parameters.js');
 const { Request } = require('./request.js');
 const { Service } = require('./service.js');
 const { duration } = require('./time.js');
-const { Transport } = require('./transport.js');
+const { MAX_STOP_MS, Transport } = require('./transport.js');
 
 /**
  * @import * as api from './api.js'
@@ -53,6 +53,7 @@ class Client {
       ttlMs = 30_000,
       timeoutMs = 10_000,
       name,
+      stopTimeMs = 5000,
       crashDetection = false,
       maxOutageWaiters,
       ...unknown
@@ -63,6 +64,8 @@ class Client {
     if (!(Number.isFinite(ttlMs) && ttlMs > 0 && timeoutMs > 0)) {
       throw new RangeError(`ttlMs and timeoutMs must be positive numbers, not ${ttlMs} and ${timeoutMs}`);
     }
+    if (!(Number.isFinite(stopTimeMs) && stopTimeMs >= 0 && stopTimeMs <= MAX_STOP_MS))
+      throw new RangeError(`stopTimeMs must be a number between 0 and ${MAX_STOP_MS}, not ${stopTimeMs}`);
     const urls = typeof url === 'string' ? url.split(',') : url;
     const transport = new Transport(
       urls,
@@ -70,6 +73,7 @@ class Client {
       caFile ? readAuthorities(caFile) : undefined,
       Math.min(ttlMs / 6, timeoutMs, MAX_RESPONSE_MS),
       maxOutageWaiters,
+      stopTimeMs,
     );
     this.#service = new Service(transport, {
       ttlMs,

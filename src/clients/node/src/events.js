@@ -66,7 +66,9 @@ class EventStream {
     let cancelTimeout = startTimeout(transport.timeoutMs, () => this.close());
     try {
       await once(socket, 'connect', { signal });
-      if (attachment) url.searchParams.set('attach', `${attachment}@${socket.localAddress}:${socket.localPort}`);
+      const address = `${socket.localAddress}:${socket.localPort}`;
+      if (attachment) url.searchParams.set('attach', `${attachment}@${address}`);
+      const allHeaders = { ...headers, Host: url.host, ...(!attachment && { 'Flom-Watch': address }) };
       const createConnection = () =>
         isSecure
           ? tls.connect({ socket: plain, host, servername: net.isIP(host) ? undefined : host, ca: server.ca })
@@ -74,10 +76,7 @@ class EventStream {
       /** @type {IncomingMessage} */
       const response = await new Promise((resolve, reject) => {
         http
-          .get(
-            { path: url.pathname + url.search, headers: { ...headers, Host: url.host }, createConnection, signal },
-            resolve,
-          )
+          .get({ path: url.pathname + url.search, headers: allHeaders, createConnection, signal }, resolve)
           .on('error', reject);
       });
       if (response.statusCode !== 200) return;

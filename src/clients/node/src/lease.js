@@ -128,7 +128,9 @@ class Lease {
   }
 
   get #mayEnd() {
-    return this.isGivenUp && !this.isOver && this.held.size + this.stopping + this.releasing + this.reports.size === 0;
+    // If an operator has ended the lease, its locks still wait for their release until the stop time has passed.
+    const needsEnd = this.isOver ? this.orphans.size > 0 : this.isGivenUp;
+    return needsEnd && this.held.size + this.stopping + this.releasing + this.reports.size === 0;
   }
 
   /** Whether there is something to deliver that no keeper will send. */
@@ -158,12 +160,16 @@ class Lease {
   /** @param {SendOptions} options */
   async #deliverReleases(options) {
     if (this.#mayEnd) {
-      await this.send('DELETE', '', undefined, options);
+      await this.send('DELETE', '', undefined, options).catch((error) => {
+        // A loss means that the server has forgotten the lease.
+        if (!(error instanceof LockLostError)) throw error;
+      });
       this.end(undefined);
+      this.orphans.clear();
     }
     for (const number of [...this.orphans]) {
-      if (this.reports.has(number)) continue;
-      if (this.orphans.has(number) && !this.isOver) await this.send('DELETE', `/locks/${number}`, undefined, options);
+      if (this.reports.has(number) || !this.orphans.has(number) || this.isOver) continue;
+      await this.send('DELETE', `/locks/${number}`, undefined, options);
       this.orphans.delete(number);
     }
   }

@@ -4,7 +4,7 @@ const { currentBoot } = require('./boot.js');
 const { RefusedError, UnavailableError, errorOf } = require('./errors.js');
 const { Outage } = require('./outage.js');
 const { MISDIRECTED_REQUEST, Server } = require('./server.js');
-const { clocks } = require('./time.js');
+const { clocks, duration } = require('./time.js');
 
 /**
  * @import { ClientOptions } from './api.js'
@@ -28,6 +28,10 @@ const { clocks } = require('./time.js');
 const MAX_CONNECTIONS = 8;
 // The share of the timeout that a server has for its answer, however close the deadline is.
 const MIN_TIMEOUT_SHARE = 0.2;
+// Added to the application's stop time, because the notice of a loss takes time to arrive.
+const STOP_MARGIN_MS = 2000;
+// With the margin, this is the longest stop time that a server accepts.
+const MAX_STOP_MS = 3_600_000;
 const SERVICE_UNAVAILABLE = 503;
 const UPGRADE = 'upgrade the server to flomd 1.3.0 or later';
 
@@ -35,6 +39,7 @@ const UPGRADE = 'upgrade the server to flomd 1.3.0 or later';
 class Transport {
   #servers;
   #token;
+  #stopTime;
   #first = 0;
   #active = 0;
   /** @type {(() => void)[]} */
@@ -52,11 +57,13 @@ class Transport {
    * @param {Buffer | undefined} ca
    * @param {number} timeoutMs the longest time that one server may take to answer
    * @param {number} [maxOutageWaiters]
+   * @param {number} [stopTimeMs]
    */
-  constructor(urls, token, ca, timeoutMs, maxOutageWaiters) {
+  constructor(urls, token, ca, timeoutMs, maxOutageWaiters, stopTimeMs) {
     if (urls.length === 0) throw new TypeError('at least one URL is required');
     this.#servers = urls.map((url) => new Server(url.trim(), ca));
     this.#token = token;
+    if (stopTimeMs) this.#stopTime = duration(stopTimeMs + STOP_MARGIN_MS);
     this.timeoutMs = timeoutMs;
     this.outage = new Outage(maxOutageWaiters);
   }
@@ -170,6 +177,7 @@ class Transport {
     const boot = promise === undefined ? '' : currentBoot();
     return {
       ...(secret && { 'Flom-Lease': secret }),
+      ...(this.#stopTime && { 'Flom-Stop-Time': this.#stopTime }),
       ...(promise !== undefined && { 'Flom-Promise': promise }),
       ...(boot && { 'Flom-Boot': boot }),
       ...(token && { Authorization: `Bearer ${token}` }),
@@ -199,6 +207,7 @@ function lackOf(method, path, status, { held, type, parameter }) {
   return undefined;
 }
 
+exports.MAX_STOP_MS = MAX_STOP_MS;
 exports.Transport = Transport;
 
 /** @param {string} token */

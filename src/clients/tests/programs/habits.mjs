@@ -61,6 +61,8 @@ const jobs = {
     emit('left');
   },
 
+  hold_and_wait: () => client.withLock(`${name}-held`, () => client.acquire(name)),
+
   async deadlocks() {
     await assert.rejects(
       client.withLock(name, async () => client.withLock(name, { deadlockAfterMs: 0 }, () => {})),

@@ -78,6 +78,15 @@ def burst() -> None:
     emit("left")
 
 
+def hold_and_wait() -> None:
+    with client.lock(name + "-held"):
+        # The child outlives this process, and inherits its sockets.
+        if os.fork() == 0:
+            os.read(0, 1)
+            os._exit(0)
+        client.lock(name).acquire()
+
+
 def threadless() -> None:
     flomd.Client(ttl=8).lock(name, on_lost=lambda error: emit("lost")).acquire()
     with mock.patch("threading.Thread.start", side_effect=RuntimeError("can't start new thread")):

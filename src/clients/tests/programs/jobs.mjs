@@ -74,6 +74,8 @@ const jobs = {
     assert.throws(() => new Client('locks.example.com:8080'), TypeError);
     assert.throws(() => new Client([]), TypeError);
     assert.throws(() => new Client(undefined, { ttlMs: 0 }), RangeError);
+    assert.throws(() => new Client(undefined, { stopTimeMs: -1 }), RangeError);
+    assert.throws(() => new Client(undefined, { stopTimeMs: 3_600_001 }), RangeError);
     assert.throws(
       () => new Client('http://me:hunter2@example.com'),
       (error) => !String(error).includes('hunter2'),

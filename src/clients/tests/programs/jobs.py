@@ -144,6 +144,8 @@ def make_mistakes() -> None:
     raises(ValueError, lambda: flomd.Client("locks.example.com:8080"))
     raises(ValueError, lambda: flomd.Client([]))
     raises(ValueError, lambda: flomd.Client(ttl=0))
+    raises(ValueError, lambda: flomd.Client(stop_time=-1))
+    raises(ValueError, lambda: flomd.Client(stop_time=3600.001))
     assert "hunter2" not in str(raises(ValueError, lambda: flomd.Client("http://me:hunter2@example.com")))
     with flomd.Client(token=lambda: os.environ["FLOM_TOKEN"] + "\n", name="first").lock(name):
         copy = pickle.loads(pickle.dumps(raises(flomd.LockBusyError, client.lock(name, wait=0).acquire)))

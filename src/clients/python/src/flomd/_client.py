@@ -9,6 +9,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from ._errors import LockLostError
+from ._http import MAX_STOP_TIME
 from ._lock import Lock, LockOptions
 from ._once import OncePer
 from ._outage import DEFAULT_MAX_WAITERS, require_limit
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
 DEFAULT_URL = "http://127.0.0.1:8080"
 DEFAULT_TIMEOUT = 10.0
+DEFAULT_STOP_TIME = 5.0
 # How long a new request that may wait searches for a server. This outlasts the grace time of a restart.
 DEFAULT_SEARCH_TIME = 360.0
 
@@ -35,6 +37,9 @@ class Client:
         timeout: Seconds for which a request is repeated if no server answers. By default that is 10 seconds, and a
             request that may wait for its lock also waits for a server, for at most 6 minutes.
         name: How others see this client. Defaults to ``user@host program[pid]``.
+        stop_time: Seconds that the work needs to stop after an operator has revoked or taken over its lock. The next
+            holder waits for the release, but at most for this time and a margin of 2 seconds. With 0, it starts
+            at once.
         crash_detection: Whether the server frees the locks a second after this process has ended, instead of when the
             lease expires. Turn it on only if no child process or database statement can outlive the process, and no
             proxy preserves the client's address and port.
@@ -51,6 +56,7 @@ class Client:
         ttl: float = 30,
         timeout: float | None = None,
         name: str | None = None,
+        stop_time: float = DEFAULT_STOP_TIME,
         crash_detection: bool = False,
         max_outage_waiters: int = DEFAULT_MAX_WAITERS,
     ) -> None:
@@ -59,12 +65,16 @@ class Client:
         timeout = DEFAULT_TIMEOUT if timeout is None else timeout
         if not (0 < ttl < math.inf and timeout > 0):
             raise ValueError(f"ttl and timeout must be positive numbers of seconds, not {ttl!r} and {timeout!r}")
+        if not 0 <= stop_time <= MAX_STOP_TIME:
+            raise ValueError(f"stop_time must be between 0 and {MAX_STOP_TIME} seconds, not {stop_time!r}")
         if url is None:
             url = os.environ.get("FLOM_URL") or DEFAULT_URL
         urls = url.split(",") if isinstance(url, str) else list(url)
         ca_file = ca_file or os.environ.get("FLOM_CA_FILE")
         token = os.environ.get("FLOM_TOKEN") if token is None else token
-        settings = Settings(urls, ca_file, token, ttl, timeout, search_time, name, crash_detection, max_outage_waiters)
+        settings = Settings(
+            urls, ca_file, token, ttl, timeout, search_time, name, stop_time, crash_detection, max_outage_waiters
+        )
         self._service: Callable[[], Service] = Services(settings)
 
     def lock(self, name: str, *more: str, shared: bool = False, **options: Unpack[LockOptions]) -> Lock:

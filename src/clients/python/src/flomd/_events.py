@@ -8,6 +8,7 @@ import select
 import socket
 import struct
 import time
+import weakref
 from collections.abc import Callable, Iterator
 from urllib.parse import quote
 
@@ -21,6 +22,8 @@ MAX_SILENCE = 20.0
 # How often, and for how long each time, another thread lets the reader work on events that have arrived.
 CATCH_UP_TURNS = 40
 CATCH_UP_PAUSE = 0.005
+
+_not_inherited: weakref.WeakSet[socket.socket] = weakref.WeakSet()
 
 
 class EventStream:
@@ -39,11 +42,14 @@ class EventStream:
             OSError: The stream is refused, has failed or is no longer wanted, or requests have moved to another server.
         """
         server, failovers = self._transport.server, self._transport.failovers
-        with server.connect(self._transport.timeout) as stream, _closed_only_by_reset(stream):
+        with server.connect(self._transport.timeout) as stream, _closed_only_by_reset(stream, attachment is not None):
             path = "/events?renew=false"
-            if attachment and os.name == "posix":
+            if os.name == "posix":
                 host, port = stream.getsockname()[:2]
-                path += "&attach=" + quote(f"{attachment}@{host}:{port}")
+                if attachment:
+                    path += "&attach=" + quote(f"{attachment}@{host}:{port}")
+                else:
+                    headers += f"Flom-Watch: {host}:{port}\r\n"
             stream.settimeout(CHECK_INTERVAL)
             connection = Connection(stream, lambda size: self._receive(stream, size, failovers))
             status = connection.request(server.message("GET", path, headers))
@@ -99,16 +105,19 @@ def _is_readable(stream: socket.socket, timeout: float) -> bool:
 
 
 @contextlib.contextmanager
-def _closed_only_by_reset(stream: socket.socket) -> Iterator[None]:
+def _closed_only_by_reset(stream: socket.socket, is_attached: bool) -> Iterator[None]:
     """Keep the promise that only the end of the process closes the connection in an orderly way.
 
-    The second descriptor keeps it open if the interpreter closes the socket object while it shuts down. A forked
-    child inherits that descriptor, so the server does not take the parent's end for the end of the work.
+    An attached stream has a second descriptor, which keeps it open if the interpreter closes the socket object while
+    it shuts down. A forked child inherits that descriptor, so the server does not take the parent's end for the end of
+    the work. Any other stream stands only for the waiters of this process, so a child closes its copy.
     """
     if os.name != "posix":
         yield
         return
-    descriptor, pid = os.dup(stream.fileno()), os.getpid()
+    descriptor, pid = os.dup(stream.fileno()) if is_attached else None, os.getpid()
+    if not is_attached:
+        _not_inherited.add(stream)
     try:
         yield
     except GeneratorExit:
@@ -121,7 +130,18 @@ def _closed_only_by_reset(stream: socket.socket) -> Iterator[None]:
     _reset(stream, descriptor)
 
 
-def _reset(stream: socket.socket, descriptor: int) -> None:
+def _reset(stream: socket.socket, descriptor: int | None) -> None:
     with contextlib.suppress(OSError):  # Some systems refuse options for a connection that has already ended.
         stream.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-    os.close(descriptor)
+    if descriptor is not None:
+        os.close(descriptor)
+
+
+def _close_in_child() -> None:
+    for stream in list(_not_inherited):
+        with contextlib.suppress(OSError):
+            stream.close()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_close_in_child)

@@ -20,7 +20,7 @@ from ._connection import Connection
 from ._credentials import clean_token, trusting
 from ._errors import FlomdError, RefusedError, UnavailableError, error_of
 from ._outage import Outage
-from ._support import Deadline, log, monotonic
+from ._support import Deadline, duration, log, monotonic
 
 Json = dict[str, Any]
 
@@ -33,6 +33,10 @@ RECENT_ANSWERS = 8
 RECENT_TIME = 5.0
 # The share of the timeout that a server has for its answer, however close the deadline is.
 MIN_TIMEOUT_SHARE = 0.2
+# Added to the application's stop time, because the notice of a loss takes time to arrive.
+STOP_MARGIN = 2
+# With the margin, this is the longest stop time that a server accepts.
+MAX_STOP_TIME = 3600
 MISDIRECTED_REQUEST = 421
 SERVICE_UNAVAILABLE = 503
 UPGRADE = "upgrade the server to flomd 1.3.0 or later"
@@ -101,7 +105,12 @@ class Transport:
     """
 
     def __init__(
-        self, servers: list[Server], token: str | Callable[[], str] | None, timeout: float, outage: Outage
+        self,
+        servers: list[Server],
+        token: str | Callable[[], str] | None,
+        timeout: float,
+        outage: Outage,
+        stop_time: float,
     ) -> None:
         self.outage = outage
         self.server = servers[0]
@@ -109,6 +118,7 @@ class Transport:
         self.failures = self.failovers = self.recovered = 0
         self._servers = servers
         self._token = token
+        self._stop_header = f"Flom-Stop-Time: {duration(stop_time + STOP_MARGIN)}\r\n" if stop_time else ""
         self._last_failure: tuple[float, str, Json] = (-math.inf, "", {})
         self._idle: dict[Server, list[Connection]] = {server: [] for server in servers}
         self._permits = [threading.Lock() for _ in range(MAX_DISTANT_CONNECTIONS)]
@@ -162,7 +172,7 @@ class Transport:
         return False
 
     def headers(self, secret: str, promise: int | None) -> str:
-        headers = f"Flom-Lease: {secret}\r\n" if secret else ""
+        headers = f"Flom-Lease: {secret}\r\n{self._stop_header}" if secret else ""
         if promise is not None:
             headers += f"Flom-Promise: {promise}\r\n"
             if boot := current_boot():

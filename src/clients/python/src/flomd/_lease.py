@@ -143,17 +143,21 @@ class Lease:
 
     def _deliver_releases(self, since: float | None) -> None:
         if self._may_end():
-            self.send("DELETE", "", None, since)
+            with contextlib.suppress(LockLostError):  # The server has forgotten the lease.
+                self.send("DELETE", "", None, since)
             self.end(None)
+            self.orphans.clear()
         for number in list(self.orphans):
             if number in self.orphans and number not in self.reports and not self.is_over:
                 self.send("DELETE", f"/locks/{number}", None, since)
                 self.orphans.discard(number)
 
     def _may_end(self) -> bool:
+        # If an operator has ended the lease, its locks still wait for their release until the stop time has passed.
+        needs_end = bool(self.orphans) if self.is_over else self.is_given_up
         # A lock enters each of these states before it leaves the previous one, so this order needs no mutex.
-        return self.is_given_up and not (
-            self.held or self.stopping or self.releasing or self.reports or self._has_forgotten_holders or self.is_over
+        return needs_end and not (
+            self.held or self.stopping or self.releasing or self.reports or self._has_forgotten_holders
         )
 
     def needs_releaser(self) -> bool:

@@ -39,7 +39,7 @@ class MemoryTransport(Transport):
     """Keeps the client's requests by their numbers, and the locks of other clients by their names."""
 
     def __init__(self, wake: Callable[[int], object]) -> None:
-        super().__init__([Server("http://memory.invalid", None)], None, 1, Outage())
+        super().__init__([Server("http://memory.invalid", None)], None, 1, Outage(), 0)
         self._wake = wake
         self._entries: dict[int | str, _Entry] = {}
         self._jobs = MemoryJobs()

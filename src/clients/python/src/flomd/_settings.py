@@ -24,6 +24,7 @@ class Settings(NamedTuple):
     timeout: float
     search_time: float
     name: str | None
+    stop_time: float
     crash_detection: bool
     max_outage_waiters: int
 
@@ -42,7 +43,9 @@ class Services:
         if pid not in self._by_process:
             servers = self._servers or servers_of(given.urls, given.ca_file)
             response_time = min(given.ttl / 6, given.timeout, MAX_RESPONSE_TIME)
-            transport = Transport(servers, given.token, response_time, Outage(given.max_outage_waiters))
+            transport = Transport(
+                servers, given.token, response_time, Outage(given.max_outage_waiters), given.stop_time
+            )
             service = Service(transport, given.ttl, given.timeout, given.search_time, given.name, given.crash_detection)
             self._by_process.setdefault(pid, service)
         return self._by_process[pid]
