@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import signal
+import socket
 import time
 
 from promiser import Promiser
@@ -14,6 +15,11 @@ from stage import DRIVERS, SHORT_TTL_MS, Program, Stage, scenario
 
 TTL = SHORT_TTL_MS / 1000
 NOT_READY = {"type": "urn:flomd:problem:not-ready", "detail": "the server is shutting down"}
+# Locks /a as an original FLoM client does.
+FLOM_REQUEST = (
+    b'<?xml version="1.0" encoding="UTF-8" ?><msg level="3" verb="1" step="8"><session peerid=""/>'
+    b'<resource name="L2E=" mode="5" wait="1" create="1" lifespan="0"/></msg>'
+)
 
 
 def connect(stage: Stage, tls: bool = False) -> tuple[Promiser, Program]:
@@ -63,6 +69,53 @@ def holders_and_waiters_live_through_the_restart_of_a_real_server(stage: Stage) 
         waiter.process.send_signal(signal.SIGCONT)
         assert int(waiter.expect("held")["token"]) > int(tokens[name])
         assert not Rival(service, name + "-kept").holds
+
+
+@scenario("all")
+def a_holder_that_dies_during_a_drain_gets_no_grace_but_the_living_ones_do(stage: Stage) -> None:
+    service = stage.new_service(f"--flom.cluster.data-directory={stage.folder}/data", "--flom.server.drain-timeout=5m")
+    options = json.dumps({"url": service.url, "ttlMs": 2 * SHORT_TTL_MS})
+    holders = {
+        (fate, f"/{client}-{fate}"): stage.run(*DRIVERS[client], options)
+        for client in ("python", "node")
+        for fate in ("killed", "frozen", "running")
+    }
+    for (_, name), holder in holders.items():
+        holder.enter(name)
+    dead = [name for fate, name in holders if fate == "killed"]
+    # The drain lasts for as long as this connection holds its lock.
+    with socket.create_connection(("127.0.0.1", service.lock_port)) as connection:
+        connection.sendall(FLOM_REQUEST)
+        eventually("the connection's lock", lambda: service.holders("/a"))
+        service.signal_stop()
+        eventually("the drain", lambda: not service.is_ready())
+        for (fate, _), holder in holders.items():
+            if fate == "killed":
+                holder.kill()
+            elif fate == "frozen":
+                # To the server, this looks like a Service that passes no new connections.
+                holder.process.send_signal(signal.SIGSTOP)
+        eventually("the expiry", lambda: not any(map(service.holders, dead)))
+    service.stop()
+    time.sleep(2 * TTL)
+    service.start()
+    service.await_ready()
+    for (fate, name), holder in holders.items():
+        if fate != "killed":
+            assert service.holders(name)
+            holder.process.send_signal(signal.SIGCONT)
+            holder.leave()
+
+
+@scenario()
+def a_sleep_of_the_host_counts_against_the_promise(stage: Stage) -> None:
+    server, driver = hold(stage)
+    server.stop(1)
+    time.sleep(TTL)
+    driver.send("set-clock", offsetMs=120_000)
+    driver.expect("clock-set", held=True)
+    driver.send("set-clock", offsetMs=3_600_000)
+    driver.expect_loss("not-renewed")
 
 
 @scenario()

@@ -73,24 +73,27 @@ class Service:
         with self._log.open("a") as log:
             self._process = subprocess.Popen([*self._command, *options], cwd=self._folder, stdout=log, stderr=log)
 
-    def stop(self) -> None:
+    def signal_stop(self) -> None:
         self._process.terminate()
+
+    def stop(self) -> None:
+        self.signal_stop()
         self._process.wait(TIMEOUT)
 
     def kill(self) -> None:
         self._process.kill()
         self._process.wait()
 
-    def await_ready(self) -> None:
-        def is_ready() -> bool:
-            assert self._process.poll() is None, "the service has ended"
-            try:
-                return self.request("GET", "/actuator/health/readiness").get("status") == "UP"
-            except OSError:
-                return False
-
+    def is_ready(self) -> bool:
+        assert self._process.poll() is None, "the service has ended"
         try:
-            eventually("the service", is_ready, START_TIMEOUT)
+            return self.request("GET", "/actuator/health/readiness").get("status") == "UP"
+        except OSError:
+            return False
+
+    def await_ready(self) -> None:
+        try:
+            eventually("the service", self.is_ready, START_TIMEOUT)
         except AssertionError as error:
             raise AssertionError(f"{error}\n{self._log.read_text()}") from None
 

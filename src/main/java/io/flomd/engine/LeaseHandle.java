@@ -58,9 +58,10 @@ public interface LeaseHandle extends AutoCloseable {
     void deliver(long number, Delivery delivery);
 
     /**
-     * Declares that the client understands the promise of a stopping server. Calls after its last one get no answer.
+     * Declares that the client understands the promise of a stopping server. Calls after its last one get no answer. A
+     * later call can correct the route.
      */
-    void acceptPromises();
+    void acceptPromises(RenewalRoute route);
 
     /** See {@link LockSession#reportBoot}. */
     default void reportBoot(long boot) {}

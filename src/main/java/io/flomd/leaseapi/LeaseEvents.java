@@ -5,6 +5,7 @@ import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
+import io.flomd.engine.RenewalRoute;
 import io.flomd.observability.MeterNames;
 import io.flomd.resource.ResourceName;
 import io.flomd.socket.ProcessEndWatch;
@@ -69,15 +70,23 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                     String watch = request.find(LeaseParameters.WATCH).orElse(null);
                     Long givenUp = request.find(LeaseParameters.PROMISE).orElse(null);
                     long boot = request.find(LeaseParameters.BOOT).orElse(0L);
+                    RenewalRoute route =
+                            routeOf(request.channel(), attachment == null ? watch : attachment.clientAddress());
                     return polls.limit(LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
                             .subscribeOn(Schedulers.fromExecutor(loop))
                             .flatMapMany(reply -> watched(
-                                    events(key, loop, reply, renews, givenUp, boot),
+                                    events(key, loop, reply, renews, givenUp, boot, route),
                                     key,
                                     attachment,
                                     watch,
                                     request.channel())));
                 });
+    }
+
+    private static RenewalRoute routeOf(Channel channel, @Nullable String clientAddress) {
+        return clientAddress != null && ProcessEndWatch.isDirect(channel, clientAddress)
+                ? RenewalRoute.BESIDE_DIRECT_CONNECTION
+                : RenewalRoute.UNKNOWN;
     }
 
     /** Watches the client's process until the server ends the stream. */
@@ -106,13 +115,19 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
      * @param givenUp the highest promise that the client has given up, or null if it accepts none
      */
     private Flux<String> events(
-            LeaseKey key, EventLoop loop, LeaseReply now, boolean renews, @Nullable Long givenUp, long boot) {
+            LeaseKey key,
+            EventLoop loop,
+            LeaseReply now,
+            boolean renews,
+            @Nullable Long givenUp,
+            long boot,
+            RenewalRoute route) {
         LeaseResponses.requireOpen(now);
         long renewalMillis = Math.max(1, Math.min(now.leftMicros() / 1_000 / RENEWALS_PER_TTL, MAX_SILENCE.toMillis()));
         // This is read before the stream can get a promise of this server, which the client must not give up.
         long outstanding = givenUp == null ? 0 : engine.endPromise(key.session(), givenUp);
-        return Flux.<SessionEffect>create(
-                        sink -> open(key, loop, sink, renewalMillis, renews ? null : now, givenUp != null, boot))
+        return Flux.<SessionEffect>create(sink ->
+                        open(key, loop, sink, renewalMillis, renews ? null : now, givenUp == null ? null : route, boot))
                 .filter(effect -> givenUp != null || !(effect instanceof LockEffect.Promised))
                 .filter(effect -> renews || isNews(effect))
                 .onBackpressureBuffer(MAX_UNREAD)
@@ -162,24 +177,27 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                         || effect instanceof LockEffect.WaitEnded);
     }
 
-    /** @param heartbeat the reply to repeat instead of renewing the lease, or null */
+    /**
+     * @param heartbeat the reply to repeat instead of renewing the lease, or null
+     * @param route null if the client accepts no promises
+     */
     private void open(
             LeaseKey key,
             EventLoop loop,
             FluxSink<SessionEffect> sink,
             long renewalMillis,
             @Nullable LeaseReply heartbeat,
-            boolean acceptsPromises,
+            @Nullable RenewalRoute route,
             long boot) {
         LeaseHandle handle = engine.leaseHandle(key, sink::next);
         if (handle == null) {
             sink.error(LeaseResponses.notReady());
             return;
         }
-        if (acceptsPromises) {
+        if (route != null) {
             sink.next(new LockEffect.Resumed(key.session(), null));
             handle.reportBoot(boot);
-            handle.acceptPromises();
+            handle.acceptPromises(route);
         }
         Future<?> renewals = loop.scheduleWithFixedDelay(
                 heartbeat == null ? handle::renew : () -> sink.next(heartbeat),

@@ -17,8 +17,8 @@ import org.springframework.context.SmartLifecycle;
  * finish. When the last holder is done or the timeout expires, the application exits and logs the clients that it had
  * to disconnect. Clients of other cluster nodes are not affected.
  *
- * <p>After a signal, a persistent server promises its clients that they keep their locks (ADR-28). Leases get their
- * promise before the drain. Connections get theirs afterwards, because it ends their service.
+ * <p>After a signal, a persistent server promises its clients that they keep their locks (ADR-28). Leases whose
+ * renewals may not arrive get their promise early. All other clients get theirs after the drain, if they still live.
  *
  * <p>A drain starts in one of three ways: {@link #begin} on request of a client or operator, {@link #stop} when Spring
  * shuts down after a signal, or {@link #drainClients} when this node is to leave its cluster. They may overlap in any

@@ -226,7 +226,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public Duration expectHeartbeats(String clientAddress) {
         Duration timeout = server.settings.keepalive().detectionTime();
-        isDirect |= ProcessEndWatch.isDirect(channel, clientAddress);
+        isDirect = isDirect(clientAddress);
         if (!isDirect) {
             channel.pipeline().addFirst(new IdleStateHandler(timeout.toMillis(), 0, 0, TimeUnit.MILLISECONDS));
         }
@@ -236,6 +236,11 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public boolean isDirect() {
         return isDirect;
+    }
+
+    @Override
+    public boolean isDirect(String clientAddress) {
+        return isDirect || ProcessEndWatch.isDirect(channel, clientAddress);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.flomd.cli.CommandRun;
 import io.flomd.cluster.ReplicatedEngine;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockEngine;
+import io.flomd.engine.RenewalRoute;
 import io.flomd.network.Jvm;
 import io.flomd.network.PackagedService;
 import io.flomd.server.Drain;
@@ -289,7 +290,7 @@ class OrderlyRestartIT {
     }
 
     @Test
-    void leaseKeepsItsPromiseThroughTheDrainAndIsStillServed() throws Exception {
+    void leaseBehindProxyKeepsItsPromiseThroughTheDrainAndIsStillServed() throws Exception {
         options.add("--flom.server.drain-timeout=2m");
         start("data");
         LockEngine engine = engine();
@@ -325,6 +326,31 @@ class OrderlyRestartIT {
         }
     }
 
+    @Test
+    void directLeaseRenewsThroughTheDrainAndGetsItsPromiseAfterwards() throws Exception {
+        Duration ttl = Duration.ofSeconds(6);
+        options.add("--flom.server.drain-timeout=" + ttl.multipliedBy(2).toSeconds() + "s");
+        start("data");
+        LockEngine engine = engine();
+        Drain drain = server.getBean(Drain.class);
+        try (FlomClient client = new FlomClient(ClientSettings.builder(new ServerAddress.Tcp("127.0.0.1", port))
+                .lease(ttl)
+                .build())) {
+            HeldLock kept = client.acquire(LockRequest.of("/kept"));
+            Future<?> stop = threads.submit(server::close);
+            await().atMost(LIMIT).until(drain::isDraining);
+            get(engine.flush());
+            assertThat(promises(engine)).containsEntry("/kept", 0L);
+
+            get(stop);
+            await().during(ttl).atMost(LIMIT).until(kept::isHeld);
+            start("data");
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(promises(engine())).containsEntry("/kept", 0L));
+            assertThat(kept.isHeld()).isTrue();
+        }
+    }
+
     /** Returns the number of each holder's promise, by the name of its lock. */
     private static Map<String, Long> promises(LockEngine engine) {
         return engine.query(table -> WholeTable.view(table).resources().stream()
@@ -345,14 +371,14 @@ class OrderlyRestartIT {
         List<Object> early = new CopyOnWriteArrayList<>();
         List<Object> late = new CopyOnWriteArrayList<>();
         LeaseHandle handle = Objects.requireNonNull(engine.leaseHandle(key, early::add));
-        handle.acceptPromises();
+        handle.acceptPromises(RenewalRoute.UNKNOWN);
         handle.open(new SessionInfo("", "", null, 0), Duration.ofMinutes(2));
 
         threads.execute(isSignalled ? server::close : () -> drain.begin("a test"));
         await().atMost(LIMIT).until(drain::isDraining);
         get(engine.flush());
         assertThat(early).filteredOn(LockEffect.Promised.class::isInstance).hasSize(isSignalled ? 1 : 0);
-        Objects.requireNonNull(engine.leaseHandle(key, late::add)).acceptPromises();
+        Objects.requireNonNull(engine.leaseHandle(key, late::add)).acceptPromises(RenewalRoute.UNKNOWN);
         get(engine.flush());
         assertThat(late).filteredOn(LockEffect.Promised.class::isInstance).hasSize(isSignalled ? 1 : 0);
 

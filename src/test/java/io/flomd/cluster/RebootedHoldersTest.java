@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LeaseHandle;
+import io.flomd.engine.RenewalRoute;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
@@ -53,7 +54,7 @@ class RebootedHoldersTest {
         List<LockEffect> effects = new CopyOnWriteArrayList<>();
         LeaseHandle handle = Objects.requireNonNull(engine.leaseHandle(KEY, effects::add));
         handle.reportBoot(boot);
-        handle.acceptPromises();
+        handle.acceptPromises(RenewalRoute.UNKNOWN);
         handle.open(new SessionInfo("tcp", "client", null, 0), TTL);
         return effects;
     }

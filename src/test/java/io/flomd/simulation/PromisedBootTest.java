@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.flomd.cluster.ReplicatedEngine;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LockSession;
+import io.flomd.engine.RenewalRoute;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockLimits;
@@ -39,7 +40,7 @@ class PromisedBootTest {
         session.acquire(Wish.of("job").request());
         LeaseHandle lease = engine.leaseHandle(new LeaseKey(32, 1), effect -> {});
         lease.reportBoot(42);
-        lease.acceptPromises();
+        lease.acceptPromises(RenewalRoute.UNKNOWN);
         lease.open(info, Duration.ofSeconds(30));
         cluster.runFor(ClusterNode.LEASE);
 

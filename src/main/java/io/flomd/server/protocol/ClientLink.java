@@ -71,6 +71,11 @@ public interface ClientLink {
         return false;
     }
 
+    /** Like {@link #isDirect()}, given the address and port of the client's socket, as the client sees them. */
+    default boolean isDirect(String clientAddress) {
+        return isDirect();
+    }
+
     /** Runs the action if the connection comes directly from this address, and ends as it does when a process dies. */
     default void watchProcess(String clientAddress, Runnable onGone) {}
 

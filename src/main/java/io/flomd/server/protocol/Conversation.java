@@ -263,6 +263,11 @@ public final class Conversation {
         };
     }
 
+    /** @param clientAddress the address of the client's socket, or null if the client has not reported it */
+    boolean isDirect(@Nullable String clientAddress) {
+        return clientAddress == null ? link.isDirect() : link.isDirect(clientAddress);
+    }
+
     public SessionId sessionId() {
         return session.id();
     }

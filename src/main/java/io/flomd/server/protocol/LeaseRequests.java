@@ -7,6 +7,7 @@ import io.flomd.engine.LeaseAttachment;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.engine.LeaseSecret;
 import io.flomd.engine.LockEngine;
+import io.flomd.engine.RenewalRoute;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.LockTable;
@@ -81,6 +82,8 @@ final class LeaseRequests implements LockEffect.SessionHandler {
     private boolean mayExist;
 
     private boolean acceptsPromises;
+    /** Whether the connection is known to pass no proxy. */
+    private boolean isDirect;
     /** The boot that the client has reported for this lease, or 0. */
     private long boot;
     /**
@@ -209,6 +212,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
             long outstanding = engine.endPromise(lease.session(), promise.number());
             outstandingPromise = acceptsPromises && !unanswered.isEmpty() ? 0 : outstanding;
             acceptsPromises = true;
+            isDirect = isDirect || conversation.isDirect(clientAddress(attributes));
             boot = promise.boot() > 0 ? promise.boot() : boot;
         }
         answers.wantTokens(request.tokenWanted());
@@ -224,6 +228,11 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         if (attributes.request() != 0) {
             acquire(lease, request, attributes, name);
         }
+    }
+
+    private static @Nullable String clientAddress(LeaseRequestAttributes attributes) {
+        LeaseAttachment stated = attributes.attach() == null ? null : LeaseAttachment.parse(attributes.attach());
+        return stated == null ? attributes.watch() : stated.clientAddress();
     }
 
     /** Each message about the lease repeats the attachment or, by omitting it, ends it. */
@@ -346,7 +355,7 @@ final class LeaseRequests implements LockEffect.SessionHandler {
         }
         if (acceptsPromises) {
             handle.reportBoot(boot);
-            handle.acceptPromises();
+            handle.acceptPromises(isDirect ? RenewalRoute.ON_DIRECT_CONNECTION : RenewalRoute.UNKNOWN);
         }
         requests.onRequestSubmitted();
         unanswered.add(kind);
