@@ -133,7 +133,7 @@ class OperatorIT extends ConsoleFixture {
         assertThat(button(page, "Operator")).isVisible();
         button(page, "Release the lock").click();
         Locator dialog = page.getByRole(AriaRole.DIALOG);
-        assertThat(dialog).containsText("passes on once the client has stopped, at the latest after 10 min");
+        assertThat(dialog).containsText("passes on once the client has stopped, at the latest after 10m.");
         assertThat(dialog.getByLabel("Granted next")).containsText("waits.sh[2]");
         page.getByLabel("Reason").fill("it hangs");
         button(page, "Release lock").click();

@@ -125,9 +125,9 @@ final class ServiceWithClients implements AutoCloseable {
         return session;
     }
 
-    /** Gives a session more time to stop than any test takes. */
+    /** Gives a session ten minutes to stop, which is longer than any test takes. */
     void stateStopTime(LockSession session) {
-        service.getBean(LockEngine.class).stateStopTime(session.id(), new StopTime(StopTime.MAX_MICROS, true));
+        service.getBean(LockEngine.class).stateStopTime(session.id(), StopTime.ofMillis(600_000, true));
     }
 
     /** Returns the value of a gauge without tags. */
