@@ -156,6 +156,15 @@ spec:
             summary: 'The job {{ "{{ $labels.resource }}" }} is overdue'
             description: 'It has not succeeded in time. It hangs, keeps failing or is no longer called.'
             {{- include "flomd.runbook" (list $ "FlomdJobOverdue") }}
+        - alert: FlomdJobNearlyFull
+          expr: >-
+            max by (namespace, job, resource) (flom_job_nearly_full{ {{- $series -}} }) > 0
+          labels:
+            {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
+          annotations:
+            summary: 'The job {{ "{{ $labels.resource }}" }} has little room for more run IDs'
+            description: 'When the room is used up, the server refuses calls with new run IDs.'
+            {{- include "flomd.runbook" (list $ "FlomdJobNearlyFull") }}
         - alert: FlomdLocksLost
           expr: >-
             sum by (namespace, job) (increase(flom_holds_lost_total{ {{- $series -}} }[15m])) > {{ int64 $over.lostLocks }}

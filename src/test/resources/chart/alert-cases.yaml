@@ -515,6 +515,33 @@ tests:
       - eval_time: 5m
         alertname: FlomdJobOverdue
         exp_alerts: []
+  # A job is nearly full.
+  - interval: 30s
+    input_series:
+      - series: 'flom_job_nearly_full{namespace="locking",job="flomd",resource="/nightly"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdJobNearlyFull
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+              resource: /nightly
+            exp_annotations:
+              summary: 'The job /nightly has little room for more run IDs'
+              description: 'When the room is used up, the server refuses calls with new run IDs.'
+  # It is not.
+  - interval: 30s
+    input_series:
+      - series: 'flom_job_nearly_full{namespace="locking",job="flomd",resource="/nightly"}'
+        values: '0x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlomdJobNearlyFull
+        exp_alerts: []
   # One lock is lost.
   - interval: 30s
     input_series:

@@ -12,7 +12,9 @@ import { view } from './view.js';
 
 const LIMIT = 100;
 /** The label and the colour of each state. */
-const STATES = { ok: ['OK', 'good'], running: ['Running', 'busy'], failed: ['Failed', 'bad'], overdue: ['Overdue', 'warn'], new: ['No run yet', ''] };
+const STATES = {
+  ok: ['OK', 'good'], running: ['Running', 'busy'], failed: ['Failed', 'bad'], overdue: ['Overdue', 'warn'], 'nearly-full': ['Too many run IDs', 'warn'], new: ['No run yet', ''],
+};
 const OUTCOMES = {
   succeeded: ['Succeeded', 'good'], running: ['Running', 'busy'], failed: ['Failed', 'bad'], lost: ['Lost its lock', 'bad'], 'not-started': ['Could not start', 'warn'],
 };

@@ -37,12 +37,17 @@ public final class JobGauges {
         add(meters, LockMeters.JOB_LAST_DURATION, this::lastDuration);
         add(meters, LockMeters.JOB_FAILED, job -> job.hasFailed(clock.wallMillis()) ? 1 : 0);
         add(meters, LockMeters.JOB_OVERDUE, job -> job.isOverdue(clock.wallMillis()) ? 1 : 0);
+        add(meters, LockMeters.JOB_NEARLY_FULL, job -> isNearlyFull(job) ? 1 : 0);
         add(meters, LockMeters.JOB_RUNNING, job -> job.running() == null ? 0 : 1);
         meters.gauge(LockMeters.JOBS, () -> updateSeries(isReady.getAsBoolean()));
     }
 
     private void add(Meters meters, LockMeters meter, ToDoubleFunction<JobHistory> value) {
         families.add(new Family(meter, meters.multiGauge(meter), value));
+    }
+
+    private boolean isNearlyFull(JobHistory job) {
+        return engine.query(table -> table.jobs().isNearlyFull(job.name(), clock.wallMillis()));
     }
 
     private double lastDuration(JobHistory job) {

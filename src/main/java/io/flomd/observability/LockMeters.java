@@ -60,6 +60,8 @@ public enum LockMeters implements MeterDocumentation {
             "1 if the job's last run failed, was lost or could not be started, and no retry is running",
             Tag.RESOURCE),
     JOB_OVERDUE("flom.job.overdue", GAUGE, "1 if the job has not succeeded within its overdue time", Tag.RESOURCE),
+    JOB_NEARLY_FULL(
+            "flom.job.nearly.full", GAUGE, "1 if the job has used nine tenths of its room for run IDs", Tag.RESOURCE),
     JOB_RUNNING("flom.job.running", GAUGE, "1 while the job runs", Tag.RESOURCE),
     LONGEST_QUEUE("flom.waiters.longest.line", GAUGE, "Length of the longest queue (sampled)"),
     RESOURCE_HOLDERS(

@@ -24,7 +24,7 @@ public enum JobVerdict {
     OVERRUN,
     /** Another caller on the same host already waits for this run. */
     HOST_WAITS,
-    /** The table has no room for another job. */
+    /** The table has no room for another job or run ID. */
     AT_LIMIT,
     REFUSED;
 

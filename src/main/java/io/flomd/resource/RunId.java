@@ -34,6 +34,14 @@ public record RunId(int minutes, long boundary, String name) {
         return minutes == 0;
     }
 
+    /** The first 128 bits of the SHA-256 hash of a name. Snapshots contain it, so it must never change. */
+    public record Digest(long high, long low) {}
+
+    public Digest digest() {
+        String hash = TextName.hashOf(name);
+        return new Digest(Long.parseUnsignedLong(hash, 0, 16, 16), Long.parseUnsignedLong(hash, 16, 32, 16));
+    }
+
     /** Whether both are periods of the same length, and this one is the later. */
     public boolean isAfter(RunId other) {
         return minutes == other.minutes && boundary > other.boundary;

@@ -30,13 +30,12 @@ final class JobRules {
                 : null;
     }
 
-    static JobAnswer decide(JobHistory job, JobMessage message, long nowMillis) {
+    /** @param last the success of the caller's run, or else its newest attempt that counts, or null */
+    static JobAnswer decide(JobHistory job, @Nullable JobRun last, JobMessage message, long nowMillis) {
         RunId id = message.run();
-        JobRun success = job.success(id);
-        JobRun last = job.lastAttempt(id);
         JobRun running = job.running();
-        if (success != null) {
-            return new JobAnswer(JobVerdict.SUCCEEDED, success).withWarning(doubtAbout(job, success, message));
+        if (last != null && last.outcome() == JobRun.Outcome.SUCCEEDED) {
+            return new JobAnswer(JobVerdict.SUCCEEDED, last).withWarning(doubtAbout(job, last, message));
         } else if (last != null && last.isRunning()) {
             return new JobAnswer(JobVerdict.RUNNING, last);
         } else if (last != null && last.attempt() > message.retries()) {

@@ -4,6 +4,7 @@ import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobVerdict;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.resource.RunId;
 import io.flomd.table.collection.Items;
 import io.flomd.table.model.EndedRun;
 import io.flomd.table.model.JobAnswer;
@@ -25,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +46,14 @@ public final class Jobs {
     /** A full history with the longest texts. It is counted from the start, so that a known job is never refused. */
     static final long JOB_BYTES = 1_000 + 600L * JobHistory.MAX_RUNS;
 
+    /** From this share of a limit on, a job with run IDs needs attention. */
+    private static final double NEARLY_FULL = 0.9;
+
     final JobWaiters waiters;
 
     private final LockTable table;
     private final NavigableMap<ResourceName, JobHistory> byName = new TreeMap<>();
+    private final Map<ResourceName, RunIdMemory> runIds = new TreeMap<>();
     private final Map<SessionId, Set<ResourceName>> runningByLease = new TreeMap<>();
     private final List<EndedRun> justEnded = new ArrayList<>();
     private long bytes;
@@ -68,6 +74,15 @@ public final class Jobs {
         List<JobHistory> jobs = new ArrayList<>(byName.values());
         jobs.removeIf(job -> job.isExpired(nowMillis));
         return jobs;
+    }
+
+    /** Whether the job has run IDs beyond its history, and is close to a limit at which new ones are refused. */
+    public boolean isNearlyFull(ResourceName name, long nowMillis) {
+        RunIdMemory ids = runIds.get(name);
+        return ids != null
+                && (bytes >= NEARLY_FULL * maxBytes()
+                        || (ids.size() >= NEARLY_FULL * RunIdMemory.MAX_IDS
+                                && ids.countRecent(nowMillis) >= NEARLY_FULL * RunIdMemory.MAX_IDS));
     }
 
     /** Returns the attempts that received an outcome from the last command. They are not part of a snapshot. */
@@ -113,8 +128,16 @@ public final class Jobs {
                             + " jobs and half of flom.locking.max-table-bytes",
                     null);
         }
-        JobAnswer answer =
-                JobRules.decide(job == null ? JobHistory.empty(message.job(), nowMillis) : job, message, nowMillis);
+        JobRun last = job == null ? null : outcome(job, message.run());
+        if (job != null && last == null && message.run().isNamed() && !hasRoomForRunId(job)) {
+            return new JobAnswer(
+                    JobVerdict.AT_LIMIT,
+                    "it has no room for another run ID of this job; the limits are " + RunIdMemory.MAX_IDS + " IDs in "
+                            + RunIdMemory.RETENTION.toDays() + " days and half of flom.locking.max-table-bytes",
+                    null);
+        }
+        JobAnswer answer = JobRules.decide(
+                job == null ? JobHistory.empty(message.job(), nowMillis) : job, last, message, nowMillis);
         Lease lease = table.leases.find(key);
         return lease != null && mustWait(message, answer) && waiters.otherWaiter(lease.session, message) != null
                 ? new JobAnswer(
@@ -144,6 +167,23 @@ public final class Jobs {
         return session != null
                 && session.lease != null
                 && session.lease.isSilent(table.state.monotonicMicros, outageMicros);
+    }
+
+    /** Returns the success of a run, or else its newest attempt that counts, or null. */
+    private @Nullable JobRun outcome(JobHistory job, RunId id) {
+        JobRun listed = job.outcome(id);
+        RunIdMemory ids = id.isNamed() ? runIds.get(job.name()) : null;
+        return decisive(listed, ids == null ? null : ids.find(id));
+    }
+
+    private static @Nullable JobRun decisive(@Nullable JobRun one, @Nullable JobRun other) {
+        if (one == null || other == null) {
+            return one == null ? other : one;
+        }
+        return one.outcome() == Outcome.SUCCEEDED
+                        || (other.outcome() != Outcome.SUCCEEDED && one.attempt() >= other.attempt())
+                ? one
+                : other;
     }
 
     private static boolean mustWait(JobMessage message, JobAnswer answer) {
@@ -189,19 +229,65 @@ public final class Jobs {
     private @Nullable JobHistory noteCall(JobMessage message, long nowMillis) {
         JobHistory known = find(message.job(), nowMillis);
         if (known == null) {
-            for (JobHistory other : List.copyOf(byName.values())) {
-                if (other.isExpired(nowMillis)) {
-                    forget(other.name());
-                }
-            }
+            expireAll(nowMillis);
             if (!hasRoomFor(message.job())) {
                 return null;
             }
+        } else if (message.run().isNamed() && !hasBytesForRunId(known)) {
+            expireAll(nowMillis);
+        } else {
+            expireRunIds(known, nowMillis);
         }
         JobHistory job = (known == null ? JobHistory.empty(message.job(), nowMillis) : known)
                 .calledBy(message, nowMillis, table.state.rules.recordsJobDetails());
         put(job);
         return job;
+    }
+
+    private void expireAll(long nowMillis) {
+        for (JobHistory job : List.copyOf(byName.values())) {
+            if (job.isExpired(nowMillis)) {
+                forget(job.name());
+            } else {
+                expireRunIds(job, nowMillis);
+            }
+        }
+    }
+
+    /** The latest IDs never expire, so that they stay known however many attempts at periods follow them. */
+    private void expireRunIds(JobHistory job, long nowMillis) {
+        if (runIds.containsKey(job.name())) {
+            long listed = job.runs().stream()
+                    .map(JobRun::id)
+                    .filter(RunId::isNamed)
+                    .distinct()
+                    .count();
+            changeRunIds(job.name(), ids -> ids.expire(nowMillis, JobHistory.MAX_RUNS - (int) listed));
+        }
+    }
+
+    /** Changes the run IDs of a job, and counts their memory. */
+    void changeRunIds(ResourceName name, Consumer<RunIdMemory> change) {
+        RunIdMemory ids = runIds.computeIfAbsent(name, absent -> new RunIdMemory());
+        long before = RunIdMemory.bytesOf(ids.size());
+        change.accept(ids);
+        count(RunIdMemory.bytesOf(ids.size()) - before);
+        if (ids.size() == 0) {
+            runIds.remove(name);
+        }
+    }
+
+    /** Returns null if the job has no run IDs beyond its history. */
+    @Nullable
+    RunIdMemory runIdsOf(ResourceName name) {
+        return runIds.get(name);
+    }
+
+    /** Keeps the outcome of a named run whose attempt leaves the history. */
+    private void remember(JobHistory job, JobRun dropped) {
+        if (dropped.id().isNamed() && dropped.equals(outcome(job, dropped.id()))) {
+            changeRunIds(job.name(), ids -> ids.put(dropped));
+        }
     }
 
     private void begin(JobHistory job, Lease lease, JobMessage message, long nowMillis) {
@@ -210,22 +296,30 @@ public final class Jobs {
                     && Items.any(
                             table.leases.views.statusOf(request).locks(),
                             lock -> lock.mode() == LockMode.EX && job.name().isSameOrBelow(lock.name()))) {
-                JobRun last = job.lastAttempt(message.run());
+                JobRun last = outcome(job, message.run());
                 JobRun.Holder holder = new JobRun.Holder(
                         lease.session.info.displayName(),
                         lease.session.id,
                         request.number(),
                         message.caller(),
                         table.state.nowMicros);
-                put(job.with(new JobRun(
-                        message.run(),
-                        last == null ? 1 : last.attempt() + 1,
-                        holder,
-                        table.state.rules.recordsJobDetails() ? JobRules.originOf(message) : JobRun.Origin.UNKNOWN,
-                        nowMillis,
-                        0,
-                        Outcome.RUNNING,
-                        0)));
+                JobRun dropped = job.toDrop(nowMillis, table.state.rules.remembersRunIds());
+                if (dropped != null && table.state.rules.remembersRunIds()) {
+                    remember(job, dropped);
+                }
+                put(job.with(
+                        new JobRun(
+                                message.run(),
+                                last == null ? 1 : last.attempt() + 1,
+                                holder,
+                                table.state.rules.recordsJobDetails()
+                                        ? JobRules.originOf(message)
+                                        : JobRun.Origin.UNKNOWN,
+                                nowMillis,
+                                0,
+                                Outcome.RUNNING,
+                                0),
+                        dropped));
                 return;
             }
         }
@@ -288,7 +382,8 @@ public final class Jobs {
         JobHistory job = byName.get(name);
         if (job != null && job.running() == null) {
             byName.remove(name);
-            count(-bytesOf(name));
+            RunIdMemory ids = runIds.remove(name);
+            count(-bytesOf(name) - RunIdMemory.bytesOf(ids == null ? 0 : ids.size()));
         }
     }
 
@@ -315,9 +410,33 @@ public final class Jobs {
     }
 
     private boolean hasRoomFor(ResourceName name) {
-        return byName.size() < MAX_JOBS
-                && bytes + bytesOf(name) <= table.state.limits.get(TableLimit.TABLE_BYTES) / 2
-                && table.memory.hasRoomFor(bytesOf(name));
+        return byName.size() < MAX_JOBS && hasBytes(bytesOf(name));
+    }
+
+    private boolean hasRoomForRunId(JobHistory job) {
+        return countRunIds(job) < RunIdMemory.MAX_IDS && hasBytesForRunId(job);
+    }
+
+    /** A new ID needs memory only if its attempt pushes another one out of the history. */
+    private boolean hasBytesForRunId(JobHistory job) {
+        long more = RunIdMemory.bytesOf(countRunIds(job) + 1) - RunIdMemory.bytesOf(countRunIds(job));
+        return !table.state.rules.remembersRunIds()
+                || job.runs().size() < JobHistory.MAX_RUNS
+                || more == 0
+                || hasBytes(more);
+    }
+
+    private int countRunIds(JobHistory job) {
+        RunIdMemory ids = runIds.get(job.name());
+        return ids == null ? 0 : ids.size();
+    }
+
+    private boolean hasBytes(long more) {
+        return bytes + more <= maxBytes() && table.memory.hasRoomFor(more);
+    }
+
+    private long maxBytes() {
+        return table.state.limits.get(TableLimit.TABLE_BYTES) / 2;
     }
 
     private static long bytesOf(ResourceName name) {

@@ -180,4 +180,9 @@ public record TableRules(int level) {
     public boolean withdrawsDeadWaiters() {
         return level >= 8;
     }
+
+    /** Whether the outcome of a run ID outlasts the job's history, and leaves room there for recent periods. */
+    public boolean remembersRunIds() {
+        return level >= 8;
+    }
 }

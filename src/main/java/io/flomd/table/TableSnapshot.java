@@ -1,5 +1,6 @@
 package io.flomd.table;
 
+import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
 import io.flomd.table.model.AcquireOptions;
@@ -88,6 +89,8 @@ final class TableSnapshot implements Iterator<byte[]> {
     static final int STOP_TIME = 29;
     /** The origin of the stopping lock of the preceding session. It precedes the lease. From table level 8 on. */
     static final int STOPPING = 30;
+    /** A block of the remembered run IDs of the job that it names. From table level 8 on. */
+    static final int RUN_IDS = 31;
 
     /** Target size of a segment in bytes. A segment ends after the record that brings it to this size or beyond. */
     private static final int SEGMENT_BYTES = 64 * 1024;
@@ -108,6 +111,10 @@ final class TableSnapshot implements Iterator<byte[]> {
     private final Iterator<Resource> claims;
     private final Iterator<CreationWait> waits;
     private final Iterator<JobHistory> jobs;
+    /** The job that was written last, while some of its run IDs are not. */
+    private @Nullable ResourceName unfinishedJob;
+
+    private int nextRunId;
     private final Iterator<Map.Entry<LeaseKey, Long>> endedLeases;
     private long number;
     private boolean ended;
@@ -219,8 +226,13 @@ final class TableSnapshot implements Iterator<byte[]> {
         } else if (families.hasNext()) {
             out.writeByte(FAMILY);
             CompoundRecords.write(families.next(), out);
+        } else if (unfinishedJob != null) {
+            writeRunIds(unfinishedJob);
         } else if (jobs.hasNext()) {
-            JobRecords.write(jobs.next(), table.state.rules, out);
+            JobHistory job = jobs.next();
+            JobRecords.write(job, table.state.rules, out);
+            unfinishedJob = job.name();
+            nextRunId = 0;
         } else if (endedLeases.hasNext()) {
             Map.Entry<LeaseKey, Long> ending = endedLeases.next();
             out.writeByte(ENDED_LEASE);
@@ -231,6 +243,17 @@ final class TableSnapshot implements Iterator<byte[]> {
             out.writeInt(contents.resources.size());
             out.writeInt(contents.sessions.size());
             ended = true;
+        }
+    }
+
+    private void writeRunIds(ResourceName job) {
+        RunIdMemory ids = table.jobs.runIdsOf(job);
+        if (ids == null || nextRunId == ids.size()) {
+            unfinishedJob = null;
+        } else {
+            out.writeByte(RUN_IDS);
+            out.writeName(job);
+            nextRunId = ids.write(nextRunId, out);
         }
     }
 

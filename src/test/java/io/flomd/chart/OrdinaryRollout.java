@@ -41,6 +41,7 @@ record OrdinaryRollout(int pods, int drainScrapes) {
             flom_waiters_blocked_longest_line 1
             flom_discovery_conflicts 0
             flom_job_failed{resource="/nightly"} 0
+            flom_job_nearly_full{resource="/nightly"} 0
             flom_job_overdue{resource="/nightly"} 0
             flom_holds_lost_total 0
             flom_connections_lost_total{reason="reset"} 0

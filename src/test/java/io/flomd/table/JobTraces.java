@@ -151,6 +151,9 @@ final class JobTraces {
         if (level >= 7) {
             trace.shareOneName();
         }
+        if (level >= 8) {
+            trace.nameManyRuns();
+        }
         trace.callJobs();
         trace.letJobsExpire();
         return trace.commands;
@@ -178,9 +181,34 @@ final class JobTraces {
     }
 
     private void attempt(Caller holder, int minutes, long atMillis, int status) {
+        RunId run = new RunId(minutes, new JobPeriod(minutes, 0).boundaryOf(atMillis / MINUTE_MILLIS), "");
+        attempt(holder, minutes, run, atMillis, status);
+    }
+
+    /**
+     * Follows a daily run with more run IDs than the history holds. The first ones are called again in the last
+     * millisecond of their retention time, and in the first one after that.
+     */
+    private void nameManyRuns() {
+        Caller caller = new Caller();
+        add(new LeaseCommand.Acquire(
+                caller.key, 1, nowMicros, Wish.of(FREQUENT_JOB).request(), LockTimes.NONE));
+        long start = wallMillis;
+        attempt(caller, 1_440, start, 0);
+        for (int id = 0; id < JobHistory.MAX_RUNS + 4; id++) {
+            attempt(caller, 1_440, RunId.named("n" + id), start, random.nextInt(2));
+        }
+        attempt(caller, 1_440, start, 0);
+        for (int late = 0; late < 4; late++) {
+            long atMillis = start + RunIdMemory.RETENTION.toMillis() + late / 2;
+            attempt(caller, 1_440, RunId.named("n" + late), atMillis, 0);
+        }
+        add(new LeaseCommand.End(caller.key, nowMicros));
+    }
+
+    private void attempt(Caller holder, int minutes, RunId run, long atMillis, int status) {
         wallMillis = atMillis;
         JobPeriod period = new JobPeriod(minutes, 0);
-        RunId run = new RunId(minutes, period.boundaryOf(atMillis / MINUTE_MILLIS), "");
         JobMessage begin = new JobMessage(
                 Step.BEGIN,
                 ResourceName.of(FREQUENT_JOB),

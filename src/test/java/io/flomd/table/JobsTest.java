@@ -420,6 +420,147 @@ class JobsTest {
         assertThat(new Caller("b").retryingAfter(after).tell(Step.CHECK)).isEqualTo(verdict);
     }
 
+    private Caller withId(String id) {
+        Caller caller = new Caller("a");
+        caller.run = RunId.named(id);
+        return caller;
+    }
+
+    private JobVerdict check(String id) {
+        Caller caller = withId(id);
+        JobVerdict verdict = caller.tell(Step.CHECK);
+        apply(new LeaseCommand.End(caller.key, 0));
+        return verdict;
+    }
+
+    private void runIds(String prefix, int count) {
+        for (int i = 0; i < count; i++) {
+            withId(prefix + i).run(Step.END, 0);
+        }
+    }
+
+    /** Gives the job successes that have left its history, one for each of the last minutes. */
+    private void rememberIds(int count) {
+        table.jobs.changeRunIds(JOB, ids -> {
+            for (int i = count; i > 0; i--) {
+                long end = now - Math.min(i, 43_200) * MINUTE;
+                ids.put(new JobRun(
+                        RunId.named("old-" + i),
+                        1,
+                        JobRun.Holder.UNKNOWN,
+                        JobRun.Origin.UNKNOWN,
+                        end,
+                        end,
+                        Outcome.SUCCEEDED,
+                        0));
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, DUE", "8, SUCCEEDED"})
+    void remembersRunIdsBeyondTheHistoryFromTableLevel8(int level, JobVerdict verdict) {
+        table = new LockTable(level, LIMITS, TableZone.UTC, 1);
+        runIds("customer-", 200);
+        assertThat(List.of(check("customer-0"), check("customer-179"))).containsOnly(verdict);
+        assertThat(check("customer-200")).isEqualTo(JobVerdict.DUE);
+    }
+
+    @Test
+    void remembersRunIdsThatRanBeforeTheRiseToTableLevel8() {
+        table = new LockTable(7, LIMITS, TableZone.UTC, 1);
+        runIds("before-", JobHistory.MAX_RUNS);
+        apply(new LockCommand.RaiseLevel(8, 0));
+        runIds("after-", JobHistory.MAX_RUNS);
+        assertThat(check("before-0")).isEqualTo(JobVerdict.SUCCEEDED);
+    }
+
+    @Test
+    void remembersTheStatusAndTheAttemptsOfAFailedRunId() {
+        withId("hard").run(Step.END, 3);
+        runIds("first-", 30);
+        assertThat(withId("hard").answer())
+                .extracting(JobAnswer::verdict, JobAnswer::reason, JobAnswer::holder)
+                .containsExactly(
+                        JobVerdict.FAILED, "the run for hard failed with status 3 at 2026-12-29T03:00:00Z", null);
+        withId("hard").retryingAfter(0).run(Step.END, -1);
+        runIds("second-", 30);
+        assertThat(withId("hard").retryingAfter(0).answer().reason())
+                .startsWith("attempt 2 of the run for hard failed with status -1");
+        Caller third = withId("hard");
+        third.retries = 2;
+        third.run(Step.END, 0);
+        runIds("third-", 30);
+        assertThat(check("hard")).isEqualTo(JobVerdict.SUCCEEDED);
+    }
+
+    @Test
+    void runIdThatCouldNotStartStaysDue() {
+        withId("broken").run(Step.CANCEL, 0);
+        runIds("other-", 30);
+        assertThat(check("broken")).isEqualTo(JobVerdict.DUE);
+    }
+
+    @Test
+    void forgetsARunIdAfter30DaysUnlessItIsAmongTheLast20() {
+        runIds("id-", 21);
+        now += 30 * DAY;
+        assertThat(check("id-0")).isEqualTo(JobVerdict.SUCCEEDED);
+        now++;
+        assertThat(check("id-0")).isEqualTo(JobVerdict.DUE);
+        runDays(25);
+        assertThat(job().runs()).noneMatch(run -> run.id().isNamed());
+        assertThat(check("id-1")).isEqualTo(JobVerdict.SUCCEEDED);
+    }
+
+    @Test
+    void runIdsPushOutNoSuccessOfARecentPeriod() {
+        Caller yesterday = new Caller("west");
+        runDays(1);
+        new Caller("east").run(Step.END, 0);
+        runIds("customer-", 50);
+        assertThat(List.of(yesterday.tell(Step.CHECK), new Caller("east").tell(Step.CHECK)))
+                .containsOnly(JobVerdict.SUCCEEDED);
+    }
+
+    @Test
+    void alertsBeforeItRefusesRunIdsAndForgetsNoneEarly() {
+        runIds("listed-", JobHistory.MAX_RUNS);
+        rememberIds(44_999);
+        assertThat(table.jobs().isNearlyFull(JOB, now)).isFalse();
+        rememberIds(RunIdMemory.MAX_IDS - 1);
+        assertThat(table.jobs().isNearlyFull(JOB, now)).isTrue();
+        withId("last").run(Step.END, 0);
+        assertThat(withId("refused").begin(LockMode.EX)).isEqualTo(JobVerdict.AT_LIMIT);
+        assertThat(List.of(check("old-49999"), check("listed-0"), check("last")))
+                .containsOnly(JobVerdict.SUCCEEDED);
+        assertThat(new Caller("period").tell(Step.CHECK)).isEqualTo(JobVerdict.DUE);
+        now++;
+        assertThat(table.jobs().isNearlyFull(JOB, now)).isFalse();
+        assertThat(check("refused")).isEqualTo(JobVerdict.DUE);
+    }
+
+    @Test
+    void alertsBeforeRunIdsFillTheMemoryOfJobsAndFreesItWithTheJob() {
+        table = new LockTable(LIMITS.with(TableLimit.TABLE_BYTES, 6 * Jobs.JOB_BYTES), TableZone.UTC, 1);
+        int count = 0;
+        int beforeAlert = 0;
+        for (; check("id-" + count) == JobVerdict.DUE; count++) {
+            beforeAlert += table.jobs().isNearlyFull(JOB, now) ? 0 : 1;
+            withId("id-" + count).run(Step.END, 0);
+        }
+        assertThat(check("id-" + count)).isEqualTo(JobVerdict.AT_LIMIT);
+        assertThat(beforeAlert).isBetween(JobHistory.MAX_RUNS + 1, count - 1);
+        long bytes = table.bytes();
+        apply(new LockCommand.ForgetJob(JOB, 0));
+        assertThat(bytes - table.bytes()).isGreaterThan(Jobs.JOB_BYTES + 32L * (count - JobHistory.MAX_RUNS));
+    }
+
+    @Test
+    void digestOfARunIdNeverChanges() {
+        assertThat(RunId.named("abc").digest()).isEqualTo(new RunId.Digest(0xba7816bf8f01cfeaL, 0x414140de5dae2223L));
+    }
+
     @Test
     void recordsNothingBelowTableLevel6() {
         table = new LockTable(5, LIMITS, TableZone.UTC, 1);

@@ -28,7 +28,9 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     private static final ApiParameter<Long> LIMIT =
             ApiParameter.number("limit", "Maximum number of jobs, 100 by default", 1, 500);
     private static final ApiParameter<Boolean> FAILING = ApiParameter.choice(
-            "failing", "Only jobs that have failed or are overdue; if false, only the others", List.of(true, false));
+            "failing",
+            "Only jobs that have failed, are overdue or are nearly full; if false, only the others",
+            List.of(true, false));
     private static final ApiParameter<Position> CURSOR = new ApiParameter<>(
             "cursor",
             "Where the page begins",
@@ -93,7 +95,7 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
         boolean failingFirst = request.find(SORT).orElse("name").equals("failing");
         NavigableMap<Position, JobHistory> jobs = new TreeMap<>(Position.ORDER);
         for (JobHistory job : engine.query(table -> table.jobs().list(now))) {
-            boolean isFailing = job.hasFailed(now) || job.isOverdue(now);
+            boolean isFailing = job.hasFailed(now) || job.isOverdue(now) || isNearlyFull(job);
             if (failing.orElse(isFailing) == isFailing && job.name().text().contains(part)) {
                 jobs.put(new Position(failingFirst && isFailing, job.name()), job);
             }
@@ -152,6 +154,10 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     }
 
     private JobModel.Job model(JobHistory job) {
-        return JobModel.of(job, engine.leasesOutliveServer(), clock.wallMillis());
+        return JobModel.of(job, isNearlyFull(job), engine.leasesOutliveServer(), clock.wallMillis());
+    }
+
+    private boolean isNearlyFull(JobHistory job) {
+        return engine.query(table -> table.jobs().isNearlyFull(job.name(), clock.wallMillis()));
     }
 }

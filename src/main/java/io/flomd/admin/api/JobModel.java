@@ -21,7 +21,8 @@ final class JobModel {
             boolean persistent, List<Job> items, @Nullable String next, int total) {}
 
     /**
-     * @param state {@code failed}, {@code overdue}, {@code running}, {@code ok} or {@code new}; the first that applies
+     * @param state {@code failed}, {@code overdue}, {@code nearly-full}, {@code running}, {@code ok} or {@code new};
+     *     the first that applies
      * @param runs newest first
      * @param gaps the periods without a run, newest first
      * @param failureIndex the index in {@code runs} of the attempt because of which the state is {@code failed}
@@ -53,13 +54,13 @@ final class JobModel {
             String outcome,
             @Nullable Integer status) {}
 
-    static Job of(JobHistory job, boolean persistent, long nowMillis) {
+    static Job of(JobHistory job, boolean isNearlyFull, boolean persistent, long nowMillis) {
         JobPeriod period = job.calls().period();
         JobRun failure = job.failure(nowMillis);
         return new Job(
                 job.name().text(),
                 period == null ? null : period.toString(),
-                state(job, nowMillis),
+                state(job, isNearlyFull, nowMillis),
                 persistent,
                 job.successMillis() == 0 ? null : time(job.successMillis()),
                 job.dueMillis() == Long.MAX_VALUE ? null : time(job.dueMillis()),
@@ -87,11 +88,13 @@ final class JobModel {
                 hasStatus ? run.status() : null);
     }
 
-    private static String state(JobHistory job, long nowMillis) {
+    private static String state(JobHistory job, boolean isNearlyFull, long nowMillis) {
         if (job.hasFailed(nowMillis)) {
             return "failed";
         } else if (job.isOverdue(nowMillis)) {
             return "overdue";
+        } else if (isNearlyFull) {
+            return "nearly-full";
         } else if (job.running() != null) {
             return "running";
         }

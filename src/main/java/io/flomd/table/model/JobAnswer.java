@@ -22,7 +22,10 @@ public record JobAnswer(
     }
 
     public JobAnswer(JobVerdict verdict, JobRun run) {
-        this(verdict, run.describe(), run.holder().name());
+        this(
+                verdict,
+                run.describe(),
+                run.holder().equals(JobRun.Holder.UNKNOWN) ? null : run.holder().name());
     }
 
     public JobAnswer withWarning(@Nullable String text) {

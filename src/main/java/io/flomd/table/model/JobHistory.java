@@ -78,10 +78,16 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
                 name, keepsStated ? next.stated(states || wasStated) : next, runs, dropped, successMillis);
     }
 
-    /** Adds an attempt, and drops an old one at the limit. */
-    public JobHistory with(JobRun run) {
+    /**
+     * Adds an attempt.
+     *
+     * @param oldest the {@linkplain #toDrop attempt that makes room}, or null
+     */
+    public JobHistory with(JobRun run, @Nullable JobRun oldest) {
         List<JobRun> next = new ArrayList<>(runs);
-        JobRun oldest = next.size() >= MAX_RUNS ? next.remove(indexToDrop(run.startMillis())) : null;
+        if (oldest != null) {
+            next.remove(next.lastIndexOf(oldest));
+        }
         next.add(0, run);
         List<RunId> gone = new ArrayList<>(dropped);
         if (oldest != null
@@ -94,23 +100,38 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
         return new JobHistory(name, calls, List.copyOf(next), List.copyOf(gone), successMillis);
     }
 
-    /** Chooses the oldest attempt that is not current, so that a frequent schedule cannot push out a rare one. */
-    private int indexToDrop(long nowMillis) {
+    /**
+     * Chooses the oldest attempt that is not current, so that a frequent schedule cannot push out a rare one. Returns
+     * null if there is room for another attempt.
+     *
+     * @param sparesPeriods whether the outcomes of recent periods also outlast named runs, as from table level 8 on
+     */
+    public @Nullable JobRun toDrop(long nowMillis, boolean sparesPeriods) {
+        if (runs.size() < MAX_RUNS) {
+            return null;
+        }
         for (int index = runs.size() - 1; index >= 0; index--) {
-            if (!isCurrent(runs.get(index), nowMillis)) {
-                return index;
+            JobRun run = runs.get(index);
+            if (!isCurrent(run, nowMillis) && !(sparesPeriods && decidesRecentPeriod(run, nowMillis))) {
+                return run;
             }
         }
-        return runs.size() - 1;
+        return runs.get(runs.size() - 1);
+    }
+
+    private boolean decidesRecentPeriod(JobRun run, long nowMillis) {
+        return isRecent(run, run.id().minutes(), nowMillis) && run.equals(outcome(run.id()));
+    }
+
+    private static boolean isRecent(JobRun run, int periodMinutes, long nowMillis) {
+        return Math.abs(nowMillis - run.endMillis())
+                < Duration.ofMinutes(CURRENT_PERIODS * periodMinutes).toMillis();
     }
 
     /** Whether this attempt decides the latest outcome for its length of period, and is recent enough to count. */
     private boolean isCurrent(JobRun run, long nowMillis) {
         JobPeriod period = run.origin().period();
-        if (period == null
-                || Math.abs(nowMillis - run.endMillis())
-                        >= Duration.ofMinutes(CURRENT_PERIODS * period.minutes())
-                                .toMillis()) {
+        if (period == null || !isRecent(run, period.minutes(), nowMillis)) {
             return false;
         }
         JobRun last = latest(other -> !other.isRunning() && !other.origin().hasOtherLength(run.origin()));
@@ -167,6 +188,12 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
 
     public @Nullable JobRun success(RunId id) {
         return latest(run -> run.id().equals(id) && run.outcome() == JobRun.Outcome.SUCCEEDED);
+    }
+
+    /** Returns the success of this run, or else its newest attempt that counts, or null. */
+    public @Nullable JobRun outcome(RunId id) {
+        JobRun success = success(id);
+        return success == null ? lastAttempt(id) : success;
     }
 
     public @Nullable JobRun running() {

@@ -28,7 +28,10 @@ public record JobRun(
      * @param request the number of the lease's request that holds the job's lock
      * @param sinceMicros the table's time at the start, which can differ from the time of day
      */
-    public record Holder(String name, SessionId lease, long request, long caller, long sinceMicros) {}
+    public record Holder(String name, SessionId lease, long request, long caller, long sinceMicros) {
+        /** The holder of an attempt of which only the outcome is remembered. */
+        public static final Holder UNKNOWN = new Holder("", new SessionId(SessionId.LEASES, 1), 0, 0, 0);
+    }
 
     /**
      * What tells apart the jobs and schedules that share a name. An unknown value matches every other.
