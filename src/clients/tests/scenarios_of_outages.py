@@ -37,12 +37,18 @@ def expect_done(program: Program, count: int) -> None:
 
 
 def expect_limit(stage: Stage, url: str, cause: str) -> None:
-    program = callers(stage, url, timeoutMs=3000)
+    program = callers(stage, url, timeoutMs=3000, maxOutageWaiters=3)
     assert surplus_among(program, 5) == 0
     assert surplus_among(program, 3) == 0
     assert surplus_among(program, 4) == 1
     (message,) = filter(OPTION.search, program.output)
     assert url in message and cause in message.lower()
+
+
+@scenario(*DRIVERS)
+def all_calls_wait_in_an_old_outage_by_default(stage: Stage) -> None:
+    program = callers(stage, stage.dead_url(), timeoutMs=3000)
+    assert [surplus_among(program, 8) for _ in range(3)] == [0, 0, 0]
 
 
 @scenario(*DRIVERS)
@@ -95,7 +101,7 @@ def the_attempt_of_a_surplus_call_does_not_queue_behind_a_waiter(stage: Stage) -
 @scenario(*DRIVERS)
 def a_burst_succeeds_after_an_unnoticed_return_and_ends_the_outage(stage: Stage) -> None:
     stage.proxy.always = drop_request
-    programs = [callers(stage), callers(stage, maxOutageWaiters=0)]
+    programs = [callers(stage, maxOutageWaiters=3), callers(stage, maxOutageWaiters=0)]
     for program in programs:
         program.send("call", count=1, waitMs=0)
     for program in programs:

@@ -27,7 +27,7 @@ export interface ClientOptions {
   crashDetection?: boolean;
   /**
    * How many calls may wait for a server once an outage is older than their wait time. Further calls reject with an
-   * `UnavailableError`. Calls that search for more than 30 seconds are exempt. Defaults to 3, and may be 0.
+   * `UnavailableError`. Calls that search for more than 30 seconds are exempt. By default there is no limit.
    */
   maxOutageWaiters?: number;
 }

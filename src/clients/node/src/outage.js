@@ -12,7 +12,6 @@ const { Deadline, clocks } = require('./time.js');
  * @typedef {{ outageBegan: number, time: number, forgotten: Deadline, message: string, problem?: Problem }} Failure
  */
 
-const DEFAULT_MAX_WAITERS = 3;
 // A call is short if it searches for a server for at most this time.
 const MAX_SHORT_WAIT_MS = 30_000;
 const JUST_FAILED_MS = 1000;
@@ -31,10 +30,10 @@ class Outage {
   #hasWarned = false;
 
   /** @param {number} [maxWaiters] */
-  constructor(maxWaiters = DEFAULT_MAX_WAITERS) {
-    if (!Number.isInteger(maxWaiters) || maxWaiters < 0)
+  constructor(maxWaiters) {
+    if (maxWaiters !== undefined && (!Number.isInteger(maxWaiters) || maxWaiters < 0))
       throw new RangeError(`maxOutageWaiters must be an integer of at least 0, not ${inspect(maxWaiters)}`);
-    this.#maxWaiters = maxWaiters;
+    this.#maxWaiters = maxWaiters ?? Infinity;
   }
 
   end() {

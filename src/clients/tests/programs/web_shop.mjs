@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 
-const locks = new (createRequire(import.meta.url)(process.argv[2]).Client)();
+const locks = new (createRequire(import.meta.url)(process.argv[2]).Client)(undefined, { maxOutageWaiters: 3 });
 /** @type {((value?: unknown) => void)[]} */
 const queue = [];
 let freeConnections = 10;

@@ -5,7 +5,7 @@ from collections.abc import Callable
 
 import flomd
 
-locks = flomd.Client()
+locks = flomd.Client(max_outage_waiters=3)
 consumed: list[str] = []
 
 

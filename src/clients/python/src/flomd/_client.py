@@ -12,7 +12,7 @@ from ._errors import LockLostError
 from ._http import MAX_STOP_TIME
 from ._lock import Lock, LockOptions
 from ._once import OncePer
-from ._outage import DEFAULT_MAX_WAITERS, require_limit
+from ._outage import require_limit
 from ._service import Service
 from ._settings import Services, Settings
 
@@ -45,6 +45,7 @@ class Client:
             proxy preserves the client's address and port.
         max_outage_waiters: How many calls in this process may wait for a server once an outage is older than their
             wait time. Further calls raise UnavailableError. Calls that search for more than 30 seconds are exempt.
+            By default there is no limit, because a queue consumer would then fail one message after another.
     """
 
     def __init__(
@@ -58,7 +59,7 @@ class Client:
         name: str | None = None,
         stop_time: float = DEFAULT_STOP_TIME,
         crash_detection: bool = False,
-        max_outage_waiters: int = DEFAULT_MAX_WAITERS,
+        max_outage_waiters: int | None = None,
     ) -> None:
         require_limit(max_outage_waiters)
         search_time = DEFAULT_SEARCH_TIME if timeout is None else 0

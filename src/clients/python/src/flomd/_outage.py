@@ -9,7 +9,6 @@ from typing import Any, NamedTuple
 from ._errors import UnavailableError
 from ._support import Deadline, monotonic
 
-DEFAULT_MAX_WAITERS = 3
 # A call is short if it searches for a server for at most this time.
 MAX_SHORT_WAIT = 30.0
 JUST_FAILED_TIME = 1.0
@@ -30,9 +29,9 @@ class Failure(NamedTuple):
 class Outage:
     """Tracks the outage and the short calls of one client in one process. Thread-safe, and never waits for I/O."""
 
-    def __init__(self, max_waiters: int = DEFAULT_MAX_WAITERS) -> None:
+    def __init__(self, max_waiters: int | None = None) -> None:
         self.failure: Failure | None = None
-        self._max_waiters = max_waiters
+        self._max_waiters = math.inf if max_waiters is None else max_waiters
         self._calls: set[object] = set()
         self._answered = -math.inf
         self._is_retrying = self._has_warned = False
@@ -95,6 +94,6 @@ class Outage:
             return not has_warned
 
 
-def require_limit(max_waiters: int) -> None:
-    if isinstance(max_waiters, bool) or not isinstance(max_waiters, int) or max_waiters < 0:
+def require_limit(max_waiters: int | None) -> None:
+    if max_waiters is not None and (type(max_waiters) is not int or max_waiters < 0):
         raise ValueError(f"max_outage_waiters must be an integer of at least 0, not {max_waiters!r}")

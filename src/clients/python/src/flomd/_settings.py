@@ -26,7 +26,7 @@ class Settings(NamedTuple):
     name: str | None
     stop_time: float
     crash_detection: bool
-    max_outage_waiters: int
+    max_outage_waiters: int | None
 
 
 class Services:

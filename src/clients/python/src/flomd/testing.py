@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ._client import DEFAULT_TIMEOUT, Client
 from ._memory import MemoryTransport
-from ._outage import DEFAULT_MAX_WAITERS, require_limit
+from ._outage import require_limit
 from ._service import Service
 
 __all__ = ["FakeClient"]
@@ -16,7 +16,7 @@ class FakeClient(Client):
     A request for a semaphore or a pool, or with ``keep`` or ``priority``, raises NotImplementedError.
     """
 
-    def __init__(self, *, name: str | None = None, max_outage_waiters: int = DEFAULT_MAX_WAITERS) -> None:
+    def __init__(self, *, name: str | None = None, max_outage_waiters: int | None = None) -> None:
         require_limit(max_outage_waiters)
         self._table = MemoryTransport(self._wake)
         service = Service(self._table, 30, DEFAULT_TIMEOUT, 0, name, False)

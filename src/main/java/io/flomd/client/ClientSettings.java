@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import java.util.function.BooleanSupplier;
 import io.flomd.client.transport.Times;
 import io.flomd.wire.StopAttributes;
 import io.flomd.wire.TableIdentity;
@@ -28,7 +29,7 @@ public final class ClientSettings {
     public static final Duration MAX_STOP_TIME = Duration.ofMillis(StopAttributes.MAX_MILLIS - STOP_MARGIN_MILLIS);
 
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
-    private static final int MAX_OUTAGE_WAITERS = 3;
+    private static final BooleanSupplier EVERY_THREAD = () -> true;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -67,6 +68,7 @@ public final class ClientSettings {
     private final @Nullable ClientToken clientToken;
     private final @Nullable String serviceName;
     private final int maxOutageWaiters;
+    private final BooleanSupplier isLimitedThread;
 
     private ClientSettings(Builder builder) {
         server = builder.server;
@@ -95,6 +97,7 @@ public final class ClientSettings {
         clientToken = builder.clientToken;
         serviceName = builder.serviceName;
         maxOutageWaiters = builder.maxOutageWaiters;
+        isLimitedThread = builder.isLimitedThread;
         validate();
     }
 
@@ -324,12 +327,18 @@ public final class ClientSettings {
         values.put("clientToken", clientToken);
         values.put("serviceName", serviceName);
         values.put("maxOutageWaiters", maxOutageWaiters);
+        values.put("isLimitedThread", isLimitedThread);
         return values;
     }
 
     /** Returns the total time that the request may wait for a first answer, across all servers that it tries. */
     Duration answerLimit(LockRequest request) {
         return request.mayWait() || answerTimeout.compareTo(tryTimeout) < 0 ? answerTimeout : tryTimeout;
+    }
+
+    /** Whether {@link #maxOutageWaiters} can turn away a call of the current thread. */
+    boolean limitsCurrentThread() {
+        return isLimitedThread.getAsBoolean();
     }
 
     /** Whether the application has asked for an early failure, by shortening the answer timeout. */
@@ -369,7 +378,8 @@ public final class ClientSettings {
         private Duration answerTimeout = ANSWER_TIMEOUT;
         private Duration closeTimeout = CLOSE_TIMEOUT;
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
-        private int maxOutageWaiters = MAX_OUTAGE_WAITERS;
+        private int maxOutageWaiters = Integer.MAX_VALUE;
+        private BooleanSupplier isLimitedThread = EVERY_THREAD;
         private boolean crashDetection;
         private Duration stopTime = STOP_TIME;
         private boolean workOutlivesProcess;
@@ -515,11 +525,17 @@ public final class ClientSettings {
 
         /**
          * Sets how many calls with a wait time of at most 30 seconds wait for a server once an outage has lasted longer
-         * than that wait time. Further ones fail at once, so that they do not use up the application's threads. The
-         * default is 3.
+         * than that wait time. Further ones fail at once, so that they do not use up the application's threads. By
+         * default there is no limit, because a queue consumer would then fail one message after another.
          */
         public Builder maxOutageWaiters(int number) {
+            return maxOutageWaiters(number, EVERY_THREAD);
+        }
+
+        /** Sets a limit that turns away only the calls of some threads. */
+        Builder maxOutageWaiters(int number, BooleanSupplier appliesToCurrentThread) {
             maxOutageWaiters = number;
+            isLimitedThread = appliesToCurrentThread;
             return this;
         }
 

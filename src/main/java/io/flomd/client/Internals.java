@@ -31,6 +31,10 @@ public final class Internals {
         return settings.hasShortAnswerTimeout();
     }
 
+    public static boolean limitsCurrentThread(ClientSettings settings) {
+        return settings.limitsCurrentThread();
+    }
+
     public static boolean hasShortCloseTimeout(ClientSettings settings) {
         return settings.hasShortCloseTimeout();
     }

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import java.util.function.BooleanSupplier;
 import io.flomd.client.failover.Call;
 import io.flomd.client.transport.Times;
 import java.time.Duration;
@@ -58,6 +59,12 @@ public final class JobLocks {
     /** Declares that the jobs are processes of their own, which need their stop time even if this one is killed. */
     public static ClientSettings.Builder forChildProcesses(ClientSettings.Builder settings) {
         return settings.workOutlivesProcess();
+    }
+
+    /** Like {@link ClientSettings.Builder#maxOutageWaiters}, but the calls of other threads always wait. */
+    public static void limitOutageWaiters(
+            ClientSettings.Builder settings, int number, BooleanSupplier appliesToCurrentThread) {
+        settings.maxOutageWaiters(number, appliesToCurrentThread);
     }
 
     /** Ends every wait for a restarting server within a few seconds. Call it only when all jobs have ended. */

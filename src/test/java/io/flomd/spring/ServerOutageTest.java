@@ -1,5 +1,12 @@
 package io.flomd.spring;
 
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.RequestAttributes;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import java.util.List;
+import java.time.Duration;
+import java.lang.reflect.Proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,11 +30,35 @@ import org.springframework.context.event.ContextClosedEvent;
 class ServerOutageTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(Starter.configurations())
-            .withPropertyValues("flom.client.server=127.0.0.1:" + FreePorts.one(), "flom.client.max-outage-waiters=0");
+            .withPropertyValues("flom.client.server=127.0.0.1:" + FreePorts.one());
+
+    @Test
+    void turnsAwayOnlyWebRequestsByDefault() {
+        runner.run(context -> {
+            FlomClient client = context.getBean(FlomClient.class);
+            LockRequest message = LockRequest.ofText("/message").waitingAtMost(Duration.ofSeconds(30));
+            List<CompletableFuture<HeldLock>> consumers =
+                    Stream.generate(() -> client.acquireAsync(message)).limit(3).toList();
+            Callable<Boolean> call = () -> client.lock("/order").tryLock(1, TimeUnit.SECONDS);
+            await().atMost(Instance.LIMIT).untilAsserted(() -> {
+                RequestContextHolder.setRequestAttributes((RequestAttributes) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {RequestAttributes.class}, (a, b, c) -> null));
+                try {
+                    assertThatThrownBy(call::call).hasMessageContaining("at most 3 calls wait");
+                } finally {
+                    RequestContextHolder.resetRequestAttributes();
+                }
+            });
+            assertThatThrownBy(call::call)
+                    .isInstanceOf(ServerUnavailableException.class)
+                    .hasMessageNotContaining("maxOutageWaiters");
+            assertThat(consumers).noneMatch(CompletableFuture::isDone);
+        });
+    }
 
     @Test
     void countsRejectedCallsAndEndsWaitsWhenItsOwnContextCloses() {
-        runner.run(context -> {
+        runner.withPropertyValues("flom.client.max-outage-waiters=0").run(context -> {
             SimpleMeterRegistry meters = new SimpleMeterRegistry();
             context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(meters));
             FlomClient client = context.getBean(FlomClient.class);

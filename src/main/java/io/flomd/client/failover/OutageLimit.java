@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * It may wait for more than 30 s.                               waits, and is not counted
  * There is no outage, or one younger than its wait time.        waits
  * Fewer short calls than the limit are under way.               waits
+ * The limit does not apply to its thread.                       waits
  * An attempt has just failed, or other calls have kept trying.  fails at once
  * Otherwise, the server may have returned unnoticed.            tries each address once
  * </pre>
@@ -98,7 +99,7 @@ public final class OutageLimit {
         long now = call.startNanos();
         synchronized (this) {
             isWatched &= waiting > 0 || now - failedNanos <= Failover.MAX_PAUSE_NANOS;
-            boolean isSurplus = isOlderThan(waitNanos(request), now) && waiting >= settings.maxOutageWaiters();
+            boolean isSurplus = isOlderThan(waitNanos(request), now) && waiting >= settings.maxOutageWaiters() && Internals.limitsCurrentThread(settings);
             if (isSurplus && isWatched) {
                 rejected++;
                 throw rejection(request, Objects.requireNonNull(failure), now - sinceNanos);

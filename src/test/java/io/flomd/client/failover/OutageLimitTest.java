@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OutageLimitTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final ClientSettings settings = ClientSettings.of(ServerAddress.tcp("127.0.0.1", 1));
+    private final ClientSettings settings = ClientSettings.builder(ServerAddress.tcp("127.0.0.1", 1)).maxOutageWaiters(3).build();
     private final Failover failover = new Failover(settings);
-    private final OutageLimit limit = new OutageLimit(settings);
+    private OutageLimit limit = new OutageLimit(settings);
     private long now;
 
     private static LockRequest request(int seconds) {
@@ -52,6 +52,13 @@ class OutageLimitTest {
         failFor(age);
         assertThat(enter(4, wait)).isEqualTo(expected);
         assertThat(limit.rejectedCount()).isEqualTo(expected.endsWith("F") ? 1 : 0);
+    }
+
+    @Test
+    void turnsNoCallAwayByDefault() {
+        limit = new OutageLimit(ClientSettings.of(settings.server()));
+        failFor(60);
+        assertThat(enter(1_000, 10)).isEqualTo("W".repeat(1_000));
     }
 
     @Test
