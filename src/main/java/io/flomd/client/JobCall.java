@@ -148,9 +148,14 @@ public final class JobCall {
                 throw failure;
             }
             // Work that has lost its lock may have returned early, so the server's record of the loss stands.
-            if (lock.loss() == null) {
-                end(0);
+            if (lock.loss() != null) {
+                return true;
+            } else if (Thread.interrupted()) {
+                InterruptedException interrupted = new InterruptedException(describeInterruption());
+                endAfter(interrupted);
+                throw interrupted;
             }
+            end(0);
             return true;
         }
     }
@@ -338,6 +343,11 @@ public final class JobCall {
     /** Says that this caller's attempt has failed. */
     public String describeFailure(int status) {
         return subject() + "the run for " + first.run() + " failed with status " + status;
+    }
+
+    /** Says why work that has returned normally counts as a failure. */
+    public String describeInterruption() {
+        return subject() + "the run for " + first.run() + " was interrupted, so it is no success";
     }
 
     private String describeRetry() {

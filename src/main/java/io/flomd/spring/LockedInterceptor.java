@@ -91,7 +91,7 @@ final class LockedInterceptor implements MethodInterceptor {
                 return locked.skipped();
             }
             try {
-                result = job == null ? awaitEnd(call.proceed()) : proceedAndRecord(call, job, running);
+                result = job == null ? awaitEnd(call.proceed()) : proceedAndRecord(call, client, job, running);
             } finally {
                 running.onReturn(activeTransactions());
             }
@@ -114,16 +114,20 @@ final class LockedInterceptor implements MethodInterceptor {
         return result;
     }
 
-    private static @Nullable Object proceedAndRecord(MethodInvocation call, ScheduledCall job, ThreadLocks.Call running)
+    private static @Nullable Object proceedAndRecord(MethodInvocation call, ObservedClient client, ScheduledCall job, ThreadLocks.Call running)
             throws Throwable {
         Object result;
+        boolean isInterrupted;
         try {
-            result = awaitEnd(call.proceed());
+            result = call.proceed();
+            // The interrupt for a loss may have come after the commit. A later one does not reach a future's work.
+            isInterrupted = (Thread.currentThread().isInterrupted() && running.isHeld()) || client.hasOutlastedShutdown();
+            awaitEnd(result);
         } catch (Throwable failure) {
             job.onFailure(running);
             throw failure;
         }
-        job.onReturn(running, result);
+        job.onReturn(running, result, isInterrupted);
         return result;
     }
 

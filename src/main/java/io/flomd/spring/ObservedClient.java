@@ -56,6 +56,11 @@ final class ObservedClient {
         return acquire(request, () -> JobLocks.acquire(client, request));
     }
 
+    /** See {@link RunningJobs#hasOutlastedShutdown}. */
+    boolean hasOutlastedShutdown() {
+        return jobs != null && jobs.hasOutlastedShutdown();
+    }
+
     private interface Acquisition {
         HeldLock run() throws InterruptedException;
     }

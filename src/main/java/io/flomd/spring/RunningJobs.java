@@ -1,5 +1,6 @@
 package io.flomd.spring;
 
+import java.util.function.BooleanSupplier;
 import io.flomd.client.FlomClient;
 import io.flomd.client.LockLoss;
 import java.time.Duration;
@@ -50,6 +51,8 @@ final class RunningJobs implements SmartLifecycle {
     private final Set<Job> jobs = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final Supplier<Duration> timeout;
+    private final BooleanSupplier awaitsTermination;
+    private long stopNanos;
     private boolean isRunning;
     private boolean isStopping;
     private boolean isClosing;
@@ -58,9 +61,11 @@ final class RunningJobs implements SmartLifecycle {
      * Creates an empty registry of jobs.
      *
      * @param timeout supplies Spring's timeout for one phase of the shutdown
+     * @param awaitsTermination whether the application's executors wait for their tasks instead of interrupting them
      */
-    RunningJobs(Supplier<Duration> timeout) {
+    RunningJobs(Supplier<Duration> timeout, BooleanSupplier awaitsTermination) {
         this.timeout = timeout;
+        this.awaitsTermination = awaitsTermination;
     }
 
     /**
@@ -126,12 +131,24 @@ final class RunningJobs implements SmartLifecycle {
     public synchronized void stop() {
         isRunning = false;
         isStopping = true;
+        stopNanos = System.nanoTime();
     }
 
     @Override
     public void stop(Runnable callback) {
         stop();
         CompletableFuture<Void> unused = endOf(job -> true).thenRun(callback);
+    }
+
+    /**
+     * Whether the current thread's job has outlasted the shutdown timeout, after which Spring interrupts it. A job that
+     * catches that interrupt leaves no other sign of it.
+     */
+    synchronized boolean hasOutlastedShutdown() {
+        return isStopping
+                && System.nanoTime() - stopNanos >= timeout.get().toNanos()
+                && !awaitsTermination.getAsBoolean()
+                && jobs.stream().anyMatch(job -> job.thread == Thread.currentThread() && job.stage == Stage.RUNNING);
     }
 
     Duration shutdownTimeout() {

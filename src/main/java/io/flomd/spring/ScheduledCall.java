@@ -82,9 +82,14 @@ final class ScheduledCall {
     /**
      * Records the outcome of a method that has returned. In its caller's transaction, only the commit makes it a
      * success.
+     *
+     * @param isInterrupted whether the method was told to stop, so that it may have returned early
      */
-    void onReturn(ThreadLocks.Call running, @Nullable Object result) {
-        if (result instanceof Future<?> future && hasFailed(future)) {
+    void onReturn(ThreadLocks.Call running, @Nullable Object result, boolean isInterrupted) {
+        if (isFailure(result)) {
+            onFailure(running);
+        } else if (isInterrupted) {
+            LOG.warn("{}", call.describeInterruption());
             onFailure(running);
         } else if (running.runsInCallerTransaction()) {
             TransactionWatch.beforeRelease(isCommitted -> end(isCommitted ? 0 : JobCall.THROWN));
@@ -100,10 +105,16 @@ final class ScheduledCall {
         }
     }
 
-    private static boolean hasFailed(Future<?> finished) {
+    /** Whether a method has returned its failure, in a finished future or in Kotlin's {@code Result}. */
+    private static boolean isFailure(@Nullable Object result) {
+        if (!(result instanceof Future<?> finished)) {
+            // A Result reaches Java boxed or unboxed, and both forms have the documented text.
+            return result != null
+                    && result.getClass().getName().startsWith("kotlin.Result")
+                    && result.toString().startsWith("Failure(");
+        }
         try {
-            finished.get();
-            return false;
+            return isFailure(finished.get());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;

@@ -98,6 +98,16 @@ class JobCallTest {
     }
 
     @Test
+    void workThatReturnsAfterAnInterruptFails() {
+        assertThatThrownBy(() -> client(0).runOnce(JOB, DAILY, lock -> Thread.currentThread().interrupt()))
+                .isInstanceOf(InterruptedException.class)
+                .hasMessageContaining("the run for 2026-12-30 was interrupted");
+        assertThatThrownBy(() -> run(client(0), DAILY))
+                .isInstanceOf(JobFailedException.class)
+                .hasMessageContaining("failed with status 1");
+    }
+
+    @Test
     void waiterLearnsOfSuccessAndSecondWaiterOfItsHostIsRefused() throws Exception {
         List<Future<Boolean>> waiters = new ArrayList<>();
         assertThat(client(0).runOnce(JOB, DAILY, lock -> {

@@ -194,7 +194,7 @@ class GracefulShutdownTest {
 
     @Test
     void lastShutdownPhaseCancelsBothWaitingAndNewLockRequests() throws Exception {
-        RunningJobs jobs = new RunningJobs(() -> Instance.LIMIT);
+        RunningJobs jobs = new RunningJobs(() -> Instance.LIMIT, () -> false);
         LockRequest request = LockRequest.of("/task");
         try (TestServer server = new TestServer(Instance.LEASES);
                 Instance one = new Instance(server.address().getPort(), Duration.ofSeconds(30))) {

@@ -63,7 +63,7 @@ class LockedTest {
         DefaultListableBeanFactory made = new DefaultListableBeanFactory();
         made.addEmbeddedValueResolver(text -> text.replace("${time}", "50ms"));
         made.registerSingleton("one", one.client);
-        made.registerSingleton("clients", new ObservedClients(made, new RunningJobs(() -> Instance.LIMIT)));
+        made.registerSingleton("clients", new ObservedClients(made, new RunningJobs(() -> Instance.LIMIT, () -> false)));
         return made;
     }
 

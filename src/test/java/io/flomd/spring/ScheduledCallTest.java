@@ -1,5 +1,12 @@
 package io.flomd.spring;
 
+import org.springframework.boot.autoconfigure.context.LifecycleAutoConfiguration;
+import org.springframework.beans.factory.DisposableBean;
+import org.junit.jupiter.params.provider.CsvSource;
+import net.bytebuddy.matcher.ElementMatchers;
+import net.bytebuddy.implementation.FixedValue;
+import net.bytebuddy.ByteBuddy;
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -62,6 +69,13 @@ class ScheduledCallTest {
         }
     }
 
+    static class Imports {
+        @Locked(value = "/report", oncePer = "hour")
+        public Object load(Callable<Object> work) throws Exception {
+            return work.call();
+        }
+    }
+
     static class Kept {
         @Locked(value = "/report", oncePer = "day", keepFor = "1h")
         public void write() {}
@@ -117,6 +131,73 @@ class ScheduledCallTest {
             shutdown.join();
         });
         assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void methodThatReturnsAfterAnInterruptFails(CapturedOutput log) {
+        runner.run(context -> {
+            context.getBean(Reports.class).write(() -> {
+                Thread.currentThread().interrupt();
+                return 61;
+            });
+            assertThat(Thread.interrupted()).isTrue();
+        });
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.FAILED);
+        assertThat(log.getAll()).contains("was interrupted, so it is no success");
+    }
+
+    /** The method ends while Spring destroys beans, which is when the scheduler interrupts its tasks. */
+    @ParameterizedTest
+    @CsvSource({"false, FAILED", "true, SUCCEEDED"})
+    void methodThatOutlastsTheShutdownTimeoutFailsUnlessItsSchedulerWaits(boolean waits, Outcome outcome) {
+        CompletableFuture<Integer> destroying = new CompletableFuture<>();
+        CompletableFuture<Integer> ended = new CompletableFuture<>();
+        DisposableBean slow = () -> {
+            destroying.complete(0);
+            ended.join();
+        };
+        runner.withConfiguration(AutoConfigurations.of(LifecycleAutoConfiguration.class))
+                .withPropertyValues(
+                        "spring.lifecycle.timeout-per-shutdown-phase=100ms",
+                        "spring.task.scheduling.shutdown.await-termination=" + waits)
+                .withBean(DisposableBean.class, () -> slow)
+                .run(context -> {
+                    Thread shutdown = new Thread(context::close);
+                    try {
+                        context.getBean(Reports.class).write(() -> {
+                            shutdown.start();
+                            return destroying.join();
+                        });
+                    } finally {
+                        ended.complete(0);
+                    }
+                    shutdown.join();
+                });
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(outcome);
+    }
+
+    /** The classes stand in for those of Kotlin, whose presence would change how Spring treats every other test. */
+    @ParameterizedTest
+    @CsvSource({
+        "kotlin.Result$Failure, Failure(java.io.IOException), FAILED",
+        "kotlin.Result, Failure(java.io.IOException), FAILED",
+        "kotlin.Result, Success(1), SUCCEEDED",
+        "shop.Result, Failure(java.io.IOException), SUCCEEDED"
+    })
+    void failureInAResultOfKotlinIsAFailure(String type, String text, Outcome outcome) {
+        runner.withBean(Imports.class)
+                .run(context -> context.getBean(Imports.class)
+                        .load(() -> new ByteBuddy()
+                                .subclass(Object.class)
+                                .name(type)
+                                .method(ElementMatchers.isToString())
+                                .intercept(FixedValue.value(text))
+                                .make()
+                                .load(getClass().getClassLoader())
+                                .getLoaded()
+                                .getConstructor()
+                                .newInstance()));
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(outcome);
     }
 
     @Test
