@@ -51,10 +51,10 @@ class Caller:
         self.send("fake", method=method, arguments=arguments)
         return self.expect("fake").get("result")
 
-    def warnings(self, ignored: str | None = "timed out") -> list[str]:
+    def warnings(self, ignored: str | None = "timed out", status: int = 0) -> list[str]:
         """End the process, and return what it has logged, by default except that the server is slow."""
         self.send("exit")
-        assert self.program.status() == 0
+        assert self.program.status() == status
         lines = [line for line in self.program.output if not line.startswith(("{", "(Use "))]
         return [line for line in lines if ignored is None or not re.search(ignored, line)]
 
@@ -287,7 +287,7 @@ def an_abort_neither_rejects_the_call_of_a_job_nor_fails_finished_work(stage: St
     caller.send("cancel")
     caller.expect("returned", result=None)
     assert outcomes(stage) == ["succeeded", "failed"]
-    (warning,) = caller.warnings()
+    (warning,) = caller.warnings(status=1)
     assert "aborted during its work" in warning
     cut_off.call(warns=True)
     cut_off.send("abort")
@@ -361,7 +361,7 @@ def a_job_runs_if_its_call_overtakes_the_report_of_the_previous_run(stage: Stage
 
 
 @scenario("node")
-def only_the_work_of_a_job_rejects_its_call_by_default(stage: Stage) -> None:
+def an_error_of_a_job_does_not_reject_its_call_but_fails_the_process_of_a_real_client(stage: Stage) -> None:
     caller, cut_off = Caller(stage, fake=True), Caller(stage, url=stage.dead_url(), timeout=0.5)
     caller.start(warns=True)
     caller.skip(run="b", warns=True)
@@ -373,8 +373,20 @@ def only_the_work_of_a_job_rejects_its_call_by_default(stage: Stage) -> None:
     caller.send("return")
     caller.expect("returned", result=None)
     cut_off.skip(warns=True)
-    warnings = "".join(caller.warnings() + cut_off.warnings(ignored=None))
+    warnings = "".join(caller.warnings() + cut_off.warnings(ignored=None, status=1))
     assert re.findall(r"ended with (\w+)Error", warnings) == ["JobFailed", "JobFailed", "LockLost", "Unavailable"]
+
+
+@scenario("node")
+def a_mistake_in_the_settings_rejects_the_call_of_a_job_but_a_full_table_does_not(stage: Stage) -> None:
+    caller = Caller(stage)
+    caller.fail("RefusedError", "period = dayly is invalid", period="dayly", warns=True)
+    stage.proxy.once("job/check", respond(403, '{"type": "urn:flomd:problem:denied", "detail": "no access"}'))
+    caller.fail("RefusedError", "no access", warns=True)
+    stage.proxy.once("job/check", respond(429, '{"type": "urn:flomd:problem:at-limit", "detail": "no room"}'))
+    caller.skip(warns=True)
+    (warning,) = caller.warnings(status=1)
+    assert "no room" in warning
 
 
 @scenario()

@@ -65,7 +65,10 @@ export interface JobOptions extends Pick<LockOptions, 'holdMs' | 'reason'> {
   overdueAfterMs?: number;
   /** How long an earlier run or another holder of the lock may keep a due run from starting. Defaults to 5 seconds. */
   waitMs?: number;
-  /** Receives the errors that are not the work's own. If it throws, the call rejects. By default, they are warnings. */
+  /**
+   * Receives the errors that are neither the work's own nor a mistake in the settings. If it throws, the call rejects.
+   * By default, each is a warning, and makes the exit status of the process 1.
+   */
   onError?: (error: FlomdError) => unknown;
   /**
    * Ends the waits, but never the work: a callback that returns has succeeded. If the abort keeps the work from
@@ -130,7 +133,8 @@ export class Client {
    * Runs the work once in each period, however many processes call this, and returns its result. Resolves to undefined
    * if the run is under way or has succeeded. Needs flomd 1.3.0.
    *
-   * An error of the work is a failure, and rejects the call. Errors of flomd go to {@link JobOptions.onError}.
+   * An error of the work is a failure, and rejects the call. So does a mistake in the settings, such as a misspelt
+   * period or a refused token. Other errors of flomd go to {@link JobOptions.onError}.
    *
    * @param name the name of the job and of its lock
    * @param period a period such as `day`, `15m` or `day@20:00`

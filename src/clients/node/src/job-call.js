@@ -25,6 +25,8 @@ const { Deadline, backoffMs, clocks, duration } = require('./time.js');
 
 // The exit status that is recorded for work that has thrown.
 const THROWN = 1;
+// These refusals come from the server's state. Every other one means that the settings are wrong.
+const PASSING_REFUSALS = ['at-limit', 'too-many-leases', 'job-refused', 'fault'];
 
 /**
  * One call of a scheduled job. It asks whether the run is due, takes the lock, begins an attempt, and reports its
@@ -115,15 +117,18 @@ class JobCall {
 
   /**
    * Passes on an error that has ended the call. Many schedulers leave a rejection unhandled, which would end the
-   * application, so neither an error of flomd nor an abort is thrown.
+   * application, so the only errors of flomd that are thrown are those that no later call could avoid.
    *
    * @param {unknown} error
    * @param {((error: FlomdError) => unknown) | undefined} onError
    */
   async handle(error, onError) {
     const isOfWork = error === this.#errorOfWork;
-    const warnOf = (/** @type {Error} */ ending) =>
+    const warnOf = (/** @type {Error} */ ending) => {
       warn(`a call of ${quote(this.#parameters.resource)} has ended with ${ending}`);
+      if (this.#service.setsExitStatus) process.exitCode ||= 1;
+    };
+    if (error instanceof RefusedError && !PASSING_REFUSALS.includes(error.type ?? '')) throw error;
     if (error instanceof FlomdError && !isOfWork) return (onError ?? warnOf)(error);
     if (!(this.#signal?.aborted && [error, Object(error).cause].includes(this.#signal.reason))) throw error;
     const message = `${this.#subject} was aborted ${isOfWork ? 'during' : 'before'} its work`;

@@ -24,6 +24,8 @@ class Service {
   releaser = new Releaser();
   /** How long another caller of a scheduled job may take from its grant to its attempt. */
   attemptStartMs = 5000;
+  /** Whether an unhandled error of a scheduled job fails the process. It must not fail a test that provokes one. */
+  setsExitStatus = true;
   #name;
   #attaches;
 

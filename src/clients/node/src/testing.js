@@ -24,6 +24,7 @@ class FakeClient extends Client {
     /** @type {Service} */
     const service = new Service(table, { ttlMs: 30_000, timeoutMs: 10_000, searchMs: 0, name, crashDetection: false });
     service.attemptStartMs = 200;
+    service.setsExitStatus = false;
     super(undefined, { [SERVICE]: service });
     this.#table = table;
     this.#service = service;

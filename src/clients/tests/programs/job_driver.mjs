@@ -46,7 +46,7 @@ for await (const line of createInterface(process.stdin)) {
     const method = String(given.method).replace(/_(.)/, (_, letter) => letter.toUpperCase());
     emit('fake', { result: Reflect.get(client, method).apply(client, given.arguments) });
   } else if (command === 'exit') {
-    process.exit(0);
+    process.exit();
   } else if (command === 'abort') {
     controller.abort();
   } else {
