@@ -30,6 +30,22 @@ async def nested(number: int) -> int:
     return number
 
 
+@client.once_per("/fenced", "day")
+def fenced() -> None:
+    lock = flomd.job_lock()
+    lock.check()
+    assert asyncio.run(inner()) == lock.token + 1
+    assert flomd.job_lock() is lock
+    client.revoke("/fenced")
+    lock.check()
+    raise AssertionError("the job has continued without its lock")
+
+
+@client.once_per("/inner", "day")
+async def inner() -> int:
+    return flomd.job_lock().token
+
+
 def generator() -> Iterator[int]:
     yield 1
 
@@ -47,6 +63,10 @@ async def schedule() -> None:
 
 
 asyncio.run(schedule())
+with raises(flomd.LockLostError, "revoked"):
+    fenced()
+with raises(RuntimeError, "not running a job"):
+    flomd.job_lock()
 with raises(TypeError, "generator"):
     client.once_per("/lazy", "day")(generator)
 with raises(TypeError, "generator"):

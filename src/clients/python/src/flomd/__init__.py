@@ -12,6 +12,7 @@ from ._errors import (
     UnavailableError,
 )
 from ._held import HeldLock
+from ._job_call import job_lock
 from ._lock import Lock, LockOptions
 from ._once import OncePer
 
@@ -29,4 +30,5 @@ __all__ = [
     "OncePer",
     "RefusedError",
     "UnavailableError",
+    "job_lock",
 ]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
 import time
 from collections.abc import Awaitable, Callable, Iterator
 
@@ -16,6 +17,19 @@ from ._support import log, pauses
 
 # The exit status that is recorded for work that has raised an exception.
 RAISED = 1
+
+_job_lock: contextvars.ContextVar[HeldLock] = contextvars.ContextVar("flomd_job_lock")
+
+
+def job_lock() -> HeldLock:
+    """Return the lock of the innermost function with once_per() that this thread or task is running.
+
+    Raises:
+        RuntimeError: No such function is running here.
+    """
+    if held := _job_lock.get(None):
+        return held
+    raise RuntimeError("this thread or task is not running a job; call job_lock() inside the function with once_per()")
 
 
 class JobCall:
@@ -86,7 +100,8 @@ class JobCall:
     def _attempt(self, held: HeldLock, work: Callable[[], object]) -> object:
         status, is_patient = RAISED, True
         try:
-            result, status = work(), 0
+            with _running(held):
+                result, status = work(), 0
             return result
         except BaseException as error:
             # A program that was told to stop does not wait for a server.
@@ -100,7 +115,8 @@ class JobCall:
     async def _attempt_async(self, held: HeldLock, work: Callable[[], Awaitable[object]]) -> object:
         try:
             # gather() passes a cancellation on to the work, and then raises it even if the work has swallowed it.
-            (result,) = await asyncio.gather(continue_block(work))
+            with _running(held):
+                (result,) = await asyncio.gather(continue_block(work))
         except (Exception, asyncio.CancelledError, KeyboardInterrupt, SystemExit) as error:
             await self._end_async(held, RAISED, isinstance(error, Exception))
             raise
@@ -178,6 +194,15 @@ class JobCall:
         answer = self._messages.answer
         holder = f" ({answer['holder']!r})" if "holder" in answer else ""
         return f"the job {self._messages.label}: {answer['detail']}{holder}"
+
+
+@contextlib.contextmanager
+def _running(held: HeldLock) -> Iterator[None]:
+    outer = _job_lock.set(held)
+    try:
+        yield
+    finally:
+        _job_lock.reset(outer)
 
 
 @contextlib.contextmanager
