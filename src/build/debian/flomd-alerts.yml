@@ -103,6 +103,13 @@ groups:
         annotations:
           summary: The job {{ $labels.resource }} is overdue
           description: It has not succeeded in time. It hangs, keeps failing or is no longer called.
+      - alert: FlomdJobNearlyFull
+        expr: max by (job, resource) (flom_job_nearly_full{job="flomd"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The job {{ $labels.resource }} has little room for more run IDs
+          description: When the room is used up, the server refuses calls with new run IDs.
       - alert: FlomdLocksLost
         expr: sum by (job) (increase(flom_holds_lost_total{job="flomd"}[15m])) > 0
         labels:

@@ -321,6 +321,8 @@ spec:
           expr: max by (namespace, job, resource) (flom_job_failed{namespace="locking",job="flomd"}) > 0
         - alert: FlomdJobOverdue
           expr: max by (namespace, job, resource) (flom_job_overdue{namespace="locking",job="flomd"}) > 0
+        - alert: FlomdJobNearlyFull
+          expr: max by (namespace, job, resource) (flom_job_nearly_full{namespace="locking",job="flomd"}) > 0
         - alert: FlomdLocksLost
           expr: sum by (namespace, job) (increase(flom_holds_lost_total{namespace="locking",job="flomd"}[15m])) > 0
         - alert: FlomdLineTooLong

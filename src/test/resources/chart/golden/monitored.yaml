@@ -183,6 +183,16 @@ spec:
             summary: The job {{ $labels.resource }} is overdue
             description: It has not succeeded in time. It hangs, keeps failing or is no longer called.
             runbook_url: https://runbooks.example.com/flomd/FlomdJobOverdue.md
+        - alert: FlomdJobNearlyFull
+          expr: max by (namespace, job, resource) (flom_job_nearly_full{namespace="locking",job="flomd"}) > 0
+          labels:
+            namespace: locking
+            service: flomd
+            severity: warning
+          annotations:
+            summary: The job {{ $labels.resource }} has little room for more run IDs
+            description: When the room is used up, the server refuses calls with new run IDs.
+            runbook_url: https://runbooks.example.com/flomd/FlomdJobNearlyFull.md
         - alert: FlomdLocksLost
           expr: sum by (namespace, job) (increase(flom_holds_lost_total{namespace="locking",job="flomd"}[15m])) > 0
           labels:

@@ -1,12 +1,12 @@
 package io.flomd.client;
 
-import java.util.function.BooleanSupplier;
 import io.flomd.client.transport.Times;
 import io.flomd.wire.StopAttributes;
 import io.flomd.wire.TableIdentity;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

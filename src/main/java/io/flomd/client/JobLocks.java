@@ -1,10 +1,10 @@
 package io.flomd.client;
 
-import java.util.function.BooleanSupplier;
 import io.flomd.client.failover.Call;
 import io.flomd.client.transport.Times;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Operations for a framework that runs jobs in the client's process, and therefore knows when they end.

@@ -114,14 +114,16 @@ final class LockedInterceptor implements MethodInterceptor {
         return result;
     }
 
-    private static @Nullable Object proceedAndRecord(MethodInvocation call, ObservedClient client, ScheduledCall job, ThreadLocks.Call running)
+    private static @Nullable Object proceedAndRecord(
+            MethodInvocation call, ObservedClient client, ScheduledCall job, ThreadLocks.Call running)
             throws Throwable {
         Object result;
         boolean isInterrupted;
         try {
             result = call.proceed();
             // The interrupt for a loss may have come after the commit. A later one does not reach a future's work.
-            isInterrupted = (Thread.currentThread().isInterrupted() && running.isHeld()) || client.hasOutlastedShutdown();
+            isInterrupted =
+                    (Thread.currentThread().isInterrupted() && running.isHeld()) || client.hasOutlastedShutdown();
             awaitEnd(result);
         } catch (Throwable failure) {
             job.onFailure(running);

@@ -1,6 +1,5 @@
 package io.flomd.spring;
 
-import java.util.function.BooleanSupplier;
 import io.flomd.client.FlomClient;
 import io.flomd.client.LockLoss;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;

@@ -257,12 +257,13 @@ public final class Jobs {
     /** The latest IDs never expire, so that they stay known however many attempts at periods follow them. */
     private void expireRunIds(JobHistory job, long nowMillis) {
         if (runIds.containsKey(job.name())) {
-            long listed = job.runs().stream()
-                    .map(JobRun::id)
-                    .filter(RunId::isNamed)
-                    .distinct()
-                    .count();
-            changeRunIds(job.name(), ids -> ids.expire(nowMillis, JobHistory.MAX_RUNS - (int) listed));
+            Set<String> listed = new TreeSet<>();
+            for (JobRun run : job.runs()) {
+                if (run.id().isNamed()) {
+                    listed.add(run.id().name());
+                }
+            }
+            changeRunIds(job.name(), ids -> ids.expire(nowMillis, JobHistory.MAX_RUNS - listed.size()));
         }
     }
 

@@ -99,7 +99,8 @@ class JobCallTest {
 
     @Test
     void workThatReturnsAfterAnInterruptFails() {
-        assertThatThrownBy(() -> client(0).runOnce(JOB, DAILY, lock -> Thread.currentThread().interrupt()))
+        assertThatThrownBy(() -> client(0)
+                        .runOnce(JOB, DAILY, lock -> Thread.currentThread().interrupt()))
                 .isInstanceOf(InterruptedException.class)
                 .hasMessageContaining("the run for 2026-12-30 was interrupted");
         assertThatThrownBy(() -> run(client(0), DAILY))

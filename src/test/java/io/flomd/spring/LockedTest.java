@@ -63,7 +63,8 @@ class LockedTest {
         DefaultListableBeanFactory made = new DefaultListableBeanFactory();
         made.addEmbeddedValueResolver(text -> text.replace("${time}", "50ms"));
         made.registerSingleton("one", one.client);
-        made.registerSingleton("clients", new ObservedClients(made, new RunningJobs(() -> Instance.LIMIT, () -> false)));
+        made.registerSingleton(
+                "clients", new ObservedClients(made, new RunningJobs(() -> Instance.LIMIT, () -> false)));
         return made;
     }
 

@@ -99,7 +99,9 @@ public final class OutageLimit {
         long now = call.startNanos();
         synchronized (this) {
             isWatched &= waiting > 0 || now - failedNanos <= Failover.MAX_PAUSE_NANOS;
-            boolean isSurplus = isOlderThan(waitNanos(request), now) && waiting >= settings.maxOutageWaiters() && Internals.limitsCurrentThread(settings);
+            boolean isSurplus = isOlderThan(waitNanos(request), now)
+                    && waiting >= settings.maxOutageWaiters()
+                    && Internals.limitsCurrentThread(settings);
             if (isSurplus && isWatched) {
                 rejected++;
                 throw rejection(request, Objects.requireNonNull(failure), now - sinceNanos);

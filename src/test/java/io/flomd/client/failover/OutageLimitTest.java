@@ -14,7 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OutageLimitTest {
     private static final long SECOND = 1_000_000_000;
 
-    private final ClientSettings settings = ClientSettings.builder(ServerAddress.tcp("127.0.0.1", 1)).maxOutageWaiters(3).build();
+    private final ClientSettings settings = ClientSettings.builder(ServerAddress.tcp("127.0.0.1", 1))
+            .maxOutageWaiters(3)
+            .build();
     private final Failover failover = new Failover(settings);
     private OutageLimit limit = new OutageLimit(settings);
     private long now;
