@@ -44,8 +44,7 @@ import org.springframework.boot.convert.DurationUnit;
  *     unless that hides a conflict (safe), also adopt new versions and deletions (adopt), or nothing (off).
  * @param serviceName With multicast, the service name of the server. The client ignores all other servers.
  * @param maxOutageWaiters How many calls with a wait time of at most 30s wait for a server once an outage has lasted
- *     longer than that wait time. Further ones fail at once. Unless it is set, the limit is 3 and turns away only web
- *     requests.
+ *     longer than that wait time. Further ones fail at once. Unless it is set, it turns away only web requests.
  * @param stopTime How long the application needs to stop its work after the loss of a lock. After a revocation, the
  *     next holder waits this long and two seconds more, or until the lock is released.
  */
@@ -78,7 +77,7 @@ public record FlomClientProperties(
         @DefaultValue("false") boolean crashDetection,
         @DefaultValue("safe") JpaRefresh jpaRefresh,
         @DefaultValue("") String serviceName,
-        @Nullable Integer maxOutageWaiters,
+        @DefaultValue("3") int maxOutageWaiters,
 
         @DefaultValue("5s") @DurationUnit(ChronoUnit.SECONDS)
         Duration stopTime) {
