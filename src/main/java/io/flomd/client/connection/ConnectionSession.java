@@ -114,6 +114,9 @@ final class ConnectionSession {
 
     private @Nullable ConnectionEnd end;
 
+    /** When the stop time that a revocation has begun ends, or null. Until then, the server waits for the farewell. */
+    private @Nullable Long farewellByNanos;
+
     ConnectionSession(Endpoints endpoints, long nowNanos) {
         this.endpoints = endpoints;
         this.clock = new SessionClock(nowNanos);
@@ -253,7 +256,9 @@ final class ConnectionSession {
         if (message instanceof LockAnswer answer) {
             return onAnswer(answer, nowNanos);
         }
-        return message instanceof FlomMessage.Ping ping && ping.loss() != null ? onNotice(ping, ping.loss()) : null;
+        return message instanceof FlomMessage.Ping ping && ping.loss() != null
+                ? onNotice(ping, ping.loss(), nowNanos)
+                : null;
     }
 
     private @Nullable ConnectionEffect onAnswer(LockAnswer answer, long nowNanos) throws ConnectionEndedException {
@@ -277,7 +282,7 @@ final class ConnectionSession {
         return null;
     }
 
-    private @Nullable ConnectionEffect onNotice(FlomMessage.Ping notice, LeaseReplyAttributes news) {
+    private @Nullable ConnectionEffect onNotice(FlomMessage.Ping notice, LeaseReplyAttributes news, long nowNanos) {
         ConnectionRequest latest = pending.latest();
         if (news.state().equals(LeaseReplyAttributes.SESSION)) {
             isFlomd = true;
@@ -295,6 +300,8 @@ final class ConnectionSession {
                     Kind.CLOSED_BY_SERVER,
                     endpoints.isTls ? ReturnCode.SSL_READ_ERROR : ReturnCode.RECV_ERROR,
                     Losses.ofConnection(endpoints.server, news, notice.name()));
+            farewellByNanos =
+                    stopTime == null ? null : (Long) (nowNanos + TimeUnit.MILLISECONDS.toNanos(stopTime.millis()));
             return state == State.OPEN
                     ? finish(holders.isEmpty() ? State.ENDED : State.LINGERING, detectedEnd, false)
                     : null;
@@ -527,7 +534,10 @@ final class ConnectionSession {
 
     /** Returns when the driver closes a socket that lingers, or {@link Times#NEVER}. */
     long lingersUntilNanos() {
-        return state == State.LINGERING ? clock.endNanos() : Times.NEVER;
+        if (state != State.LINGERING) {
+            return Times.NEVER;
+        }
+        return farewellByNanos == null ? clock.endNanos() : Math.max(clock.endNanos(), farewellByNanos);
     }
 
     /** See {@link LockHandle#stopByNanos}. */

@@ -307,6 +307,8 @@ final class ClientRequests {
             return;
         }
         conversation.stopTime.onRequest(request);
+        // A connection that resumes a session may show in no other way that it understands the notice of a revocation.
+        optionsUsed |= request.stop() != null;
         if (request.promise() != null && promise().onRequest(request.promise(), isFirst)) {
             return;
         }
