@@ -33,6 +33,11 @@ public final class PlayedConnection implements ClientLink {
         void finish();
 
         void after(long delayMicros, Runnable action);
+
+        /** See {@link ClientLink#isDirect}. */
+        default boolean isDirect() {
+            return false;
+        }
     }
 
     private final Transport transport;
@@ -94,6 +99,12 @@ public final class PlayedConnection implements ClientLink {
         conversation().onInputEnd();
     }
 
+    /** Called when the client has been silent for the keepalive detection time. */
+    public void onVanished() {
+        conversation().onVanished();
+        conversation().onConnectionClosed();
+    }
+
     /** Called when the server drains. */
     public void onDrain() {
         conversation().onDrain();
@@ -102,6 +113,11 @@ public final class PlayedConnection implements ClientLink {
     @Override
     public SocketAddress peer() {
         return InetSocketAddress.createUnresolved("client", 1);
+    }
+
+    @Override
+    public boolean isDirect() {
+        return transport.isDirect();
     }
 
     @Override

@@ -15,6 +15,10 @@ final class ClientHost implements PlayedHost {
     private static final long DETECTION_MICROS = 30_000_000;
 
     final NodeTime time;
+    /** Whether no proxy is in between, so that a server takes a closed connection for the end of its process. */
+    final boolean isDirect;
+    /** The latest moment at which this host, its connections or any server had a fault. */
+    long disturbedMicros;
     /** How much later than usual each answer arrives. */
     long answerDelayMicros;
     /** Whether a fault has occurred after which the guarantees allow a holder without a lease to lose its lock. */
@@ -29,7 +33,8 @@ final class ClientHost implements PlayedHost {
     private boolean isCutOff;
     private int connections;
 
-    ClientHost(Scheduler scheduler, Random random, ClientSimulation world) {
+    ClientHost(Scheduler scheduler, Random random, ClientSimulation world, boolean isDirect) {
+        this.isDirect = isDirect;
         this.scheduler = scheduler;
         this.random = random;
         this.world = world;
@@ -136,11 +141,12 @@ final class ClientHost implements PlayedHost {
     /** Closes all connections at both ends in an orderly way, as the kernel of a proxy that dies does. */
     void killProxy() {
         for (Wire wire : wires) {
-            world.onReset(wire);
+            world.onClosed(wire, 0);
             wire.isCut = true;
             wire.link.toServer().finish();
             wire.onFinished();
         }
+        disturbedMicros = scheduler.nowMicros();
     }
 
     /** Lets the servers drop the connections on which their keepalive probes have got no answer. */
@@ -149,7 +155,7 @@ final class ClientHost implements PlayedHost {
             if ((wire.isStranded() || time.isAsleep())
                     && mayLoseConnections
                     && scheduler.nowMicros() - wire.heardMicros > DETECTION_MICROS) {
-                wire.link.cut();
+                wire.link.timeOut();
             }
         }
     }
@@ -191,6 +197,7 @@ final class ClientHost implements PlayedHost {
                 }
                 return server == null ? SimulatedLink.NOBODY : server;
             });
+            link.isDirect = isDirect;
             wires.add(this);
         }
 
@@ -200,7 +207,8 @@ final class ClientHost implements PlayedHost {
 
         void reset() {
             mayLoseConnections = true;
-            world.onReset(this);
+            world.onClosed(this, SimulatedLink.NOTICE_OF_CUT_MICROS);
+            disturbedMicros = scheduler.nowMicros();
             link.cut();
         }
 

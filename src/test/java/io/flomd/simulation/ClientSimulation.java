@@ -4,17 +4,22 @@ import io.flomd.client.LockRequest;
 import io.flomd.client.failover.PlayedHost;
 import io.flomd.cluster.ClusterSettings;
 import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.table.LockTable;
-import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockEffect;
 import io.flomd.table.model.LockLimits;
+import io.flomd.table.model.LockView;
 import io.flomd.table.model.TableLimit;
+import io.flomd.table.model.ViewQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -24,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the state machines of the Java client against real servers in virtual time: one persistent server, three nodes,
  * or three nodes behind a load balancer. Messages are lost, late and repeated, proxies die, connections are reset,
- * processes pause, and servers restart.
+ * processes pause, servers restart, and an operator revokes locks.
  */
 final class ClientSimulation implements LogWitness {
     private static final long SECOND = 1_000_000;
@@ -34,6 +39,9 @@ final class ClientSimulation implements LogWitness {
 
     /** The time for a release. An attempt that is under way can take 10 seconds, and the network needs up to 2. */
     static final long DELIVERY_MICROS = 15 * SECOND;
+
+    /** The time after which an engine has repeated what the log has dropped. */
+    private static final long REPETITION_MICROS = 2_500_000;
 
     final List<SimulatedApplication.Outcome> outcomes = new ArrayList<>();
 
@@ -47,6 +55,17 @@ final class ClientSimulation implements LogWitness {
     private final List<SimulatedApplication> applications = new ArrayList<>();
 
     private final List<PlainProcess> processes = new ArrayList<>();
+    /** The locks that clients have received and the table has not freed, by their fencing tokens. */
+    private final Map<Long, Hold> holds = new LinkedHashMap<>();
+
+    private final Set<Long> freedTokens = new HashSet<>();
+    private final List<Eviction> evictions = new ArrayList<>();
+    /** What to record when a revocation takes effect, by its reason. */
+    private final Map<String, Runnable> revocations = new HashMap<>();
+
+    private int revocationsSoFar;
+    /** The moments at which the simulated log has dropped something. */
+    private final List<Long> drops = new ArrayList<>();
     /** Whether servers are only stopped in an orderly way, so that every release must arrive when they return. */
     boolean hasOnlyStops;
     /** Whether they also return in time, so that no job may notice. */
@@ -67,6 +86,7 @@ final class ClientSimulation implements LogWitness {
     private enum Fault {
         NETWORK_PAUSE(Harm.NONE),
         FROZEN_CLIENT(Harm.NONE),
+        REVOCATION(Harm.NONE),
         CUT_OFF(Harm.ONE_HOST),
         STRANDED(Harm.ONE_HOST),
         LATE_ANSWERS(Harm.ONE_HOST),
@@ -101,7 +121,8 @@ final class ClientSimulation implements LogWitness {
             nodes[node] = new ClusterNode("n" + (node + 1), times[node], random, LIMITS, unused);
             nodes[node].checkInterval = Duration.ZERO;
             nodes[node].lossGrace = ClusterSettings.LOSS_GRACE;
-            nodes[node].observer = this::onEffects;
+            Map<ResourceName, Long> tokens = new HashMap<>();
+            nodes[node].observer = (command, effects) -> onEffects(effects, tokens);
         }
     }
 
@@ -111,7 +132,8 @@ final class ClientSimulation implements LogWitness {
         hasOnlyStops = !isOnlySlow && random.nextInt(3) == 0;
         isOrdinaryDay = hasOnlyStops && random.nextBoolean();
         for (int i = 0; i < 3; i++) {
-            SimulatedApplication application = new SimulatedApplication(scheduler, random, this);
+            SimulatedApplication application =
+                    new SimulatedApplication(scheduler, random, this, !isBalanced && random.nextBoolean());
             application.host.answerDelayMicros = isOnlySlow ? random.nextLong(9 * SECOND) : 0;
             applications.add(application);
             random.longs(2, 0, BUSY_MICROS)
@@ -119,7 +141,11 @@ final class ClientSimulation implements LogWitness {
             random.longs(3, 0, BUSY_MICROS).forEach(at -> application.host.time.arrive(at, application::startJob));
         }
         random.longs(isOnlySlow ? 0 : 1 + random.nextInt(8), 0, BUSY_MICROS)
-                .forEach(at -> scheduler.after(at, this::strike));
+                .forEach(at -> scheduler.after(at, () -> strike(someFault())));
+        // The rows for these faults are judged in full only if no other fault is near, so they occur more often.
+        random.longs(isOnlySlow || hasOnlyStops ? 0 : random.nextInt(4), 0, BUSY_MICROS)
+                .forEach(at -> scheduler.after(
+                        at, () -> strike(random.nextInt(4) == 0 ? Fault.DEAD_PROXY : Fault.REVOCATION)));
         observe();
         while (!isOver && violation == null) {
             scheduler.runNext();
@@ -164,8 +190,44 @@ final class ClientSimulation implements LogWitness {
         return processes.stream().anyMatch(process -> process.isWorkingOn(name));
     }
 
-    void onReset(PlayedHost.Socket socket) {
-        processes.forEach(process -> process.onReset(socket));
+    void onClosed(PlayedHost.Socket socket, long delayMicros) {
+        processes.forEach(process -> process.onClosed(socket, delayMicros));
+    }
+
+    void onGranted(Hold hold) {
+        if (freedTokens.contains(hold.token)) {
+            hold.onFreed();
+        } else {
+            holds.put(hold.token, hold);
+        }
+    }
+
+    /** Reports a lock that is overdue. A node that starts from a snapshot misses effects, so the tables decide. */
+    void requireFree(Hold hold, String when) {
+        boolean isTaken = Stream.of(nodes)
+                .filter(ClusterNode::isReady)
+                .flatMap(node -> node.engine().view(ViewQuery.all(1_000)).view().resources().stream())
+                .flatMap(resource -> resource.holders().stream())
+                .anyMatch(holder -> holder.token() == hold.token);
+        if (isTaken) {
+            fail(hold.name + " stays taken " + when);
+        }
+    }
+
+    /** Begins to watch an eviction that the server notices after at most this delay. */
+    Eviction evict(boolean isRevocation, ClientHost host, long delayMicros) {
+        long now = scheduler.nowMicros();
+        Eviction eviction = new Eviction(isRevocation, now, delayMicros, host, renewalMicros());
+        evictions.add(eviction);
+        return eviction;
+    }
+
+    /** Returns by how much the random drops of the log can have delayed a command of this moment, and its results. */
+    long logDelayMicros(long sinceMicros) {
+        return REPETITION_MICROS
+                * drops.stream()
+                        .filter(at -> at > sinceMicros - REPETITION_MICROS)
+                        .count();
     }
 
     private void startProcess(ClientHost host) {
@@ -179,13 +241,16 @@ final class ClientSimulation implements LogWitness {
         nodes[node].start(logs[node]);
     }
 
-    private void strike() {
+    private Fault someFault() {
+        return hasOnlyStops
+                ? (random.nextBoolean() ? Fault.STOPPED_NODE : Fault.STOPPED_CLUSTER)
+                : Fault.values()[random.nextInt(Fault.values().length)];
+    }
+
+    private void strike(Fault fault) {
         SimulatedApplication victim = applications.get(random.nextInt(applications.size()));
         int node = random.nextInt(nodes.length);
         ClientHost host = victim.host;
-        Fault fault = hasOnlyStops
-                ? (random.nextBoolean() ? Fault.STOPPED_NODE : Fault.STOPPED_CLUSTER)
-                : Fault.values()[random.nextInt(Fault.values().length)];
         host.mayLoseConnections |= fault.harm == Harm.ONE_HOST;
         applications.forEach(one -> one.host.mayLoseConnections |= fault.harm == Harm.ALL_HOSTS);
         switch (fault) {
@@ -195,7 +260,8 @@ final class ClientSimulation implements LogWitness {
                 fault(() -> host.cutOffAfterLateAnswers(random.nextLong(20 * SECOND)), host::heal, 50 * SECOND);
             case NETWORK_PAUSE -> fault(() -> host.pause(3 * SECOND), () -> {}, 3 * SECOND);
             case RESET -> fault(host::resetOne, () -> {}, 0);
-            case DEAD_PROXY -> fault(host::killProxy, () -> {}, 0);
+            case DEAD_PROXY -> fault(host.isDirect ? host::resetOne : host::killProxy, () -> {}, 0);
+            case REVOCATION -> revoke(nodes[node]);
             case FROZEN_CLIENT, SLEEPING_HOST -> pause(victim, fault == Fault.SLEEPING_HOST);
             case FROZEN_NODE -> fault(nodes[node].time::freeze, nodes[node].time::thaw);
             case STOPPED_NODE -> stop(List.of(node));
@@ -204,6 +270,29 @@ final class ClientSimulation implements LogWitness {
             case KILLED_NODE -> {
                 if (nodes[node].isRunning() && !stopping.contains(node)) {
                     fault(() -> kill(node), () -> start(node));
+                }
+            }
+        }
+    }
+
+    /** Revokes one of the locks that this node lists, or the session of its holder. */
+    private void revoke(ClusterNode node) {
+        if (holds.isEmpty() || !node.isReady() || node.time.isFrozen()) {
+            return;
+        }
+        Hold hold = List.copyOf(holds.values()).get(random.nextInt(holds.size()));
+        boolean endsSession = random.nextBoolean();
+        String reason = "revocation " + ++revocationsSoFar;
+        revocations.put(reason, () -> (endsSession ? hold.ofSession : hold.ofLock).add(evict(true, hold.host, 0)));
+        for (LockView.Resource resource :
+                node.engine().view(ViewQuery.all(1_000)).view().resources()) {
+            for (LockView.Holder holder : resource.holders()) {
+                if (holder.token() != hold.token || holder.session().isKept()) {
+                    continue;
+                } else if (endsSession) {
+                    node.engine().revoke(holder.session(), reason);
+                } else {
+                    node.engine().revoke(holder.session(), holder.name(), holder.request(), reason);
                 }
             }
         }
@@ -311,6 +400,16 @@ final class ClientSimulation implements LogWitness {
     private void observeClients(boolean isServed) {
         applications.forEach(application -> application.observe(isServed));
         processes.forEach(process -> process.observe(isServed));
+        long now = scheduler.nowMicros();
+        boolean areNodesHealthy =
+                stopping.isEmpty() && Stream.of(nodes).allMatch(node -> node.isReady() && !node.time.isFrozen());
+        for (SimulatedApplication application : applications) {
+            ClientHost host = application.host;
+            host.disturbedMicros =
+                    areNodesHealthy && host.isHealthy() && !host.isStranded() ? host.disturbedMicros : now;
+        }
+        evictions.forEach(eviction -> eviction.observe(now));
+        holds.values().forEach(hold -> hold.observe(now, this));
     }
 
     private void observe() {
@@ -338,16 +437,44 @@ final class ClientSimulation implements LogWitness {
                                 && node.engine().query(LockTable::absence).sessions() == 0);
     }
 
-    private void onEffects(LockCommand command, List<LockEffect> effects) {
+    /** @param tokens the latest grant of each lock on the node that reports the effects */
+    private void onEffects(List<LockEffect> effects, Map<ResourceName, Long> tokens) {
+        effects.forEach(this::recordRevocation);
         for (LockEffect effect : effects) {
-            if (effect instanceof LockEffect.Released released) {
-                processes.forEach(
-                        client -> client.onReleased(released.resource().text()));
+            if (effect instanceof LockEffect.Granted granted) {
+                tokens.put(granted.resource(), granted.token());
+            } else if (effect instanceof LockEffect.Released released && tokens.containsKey(released.resource())) {
+                onFreed(tokens.get(released.resource()));
             } else if (effect instanceof LockEffect.SessionEnded ended
                     && ended.session().isLease()) {
                 applications.forEach(application -> application.onSessionEnded(ended.session()));
             }
         }
+    }
+
+    private void recordRevocation(LockEffect effect) {
+        String reason = effect instanceof LockEffect.Revoked revoked
+                ? revoked.reason()
+                : effect instanceof LockEffect.SessionEnded ended ? ended.reason() : null;
+        Runnable record = revocations.remove(reason);
+        if (record != null) {
+            record.run();
+        }
+    }
+
+    private void onFreed(long token) {
+        freedTokens.add(token);
+        Hold hold = holds.remove(token);
+        if (hold != null) {
+            hold.onFreed();
+            processes.forEach(process -> process.onFreed(hold));
+            applications.forEach(application -> application.onFreed(hold));
+        }
+    }
+
+    @Override
+    public void onDropped() {
+        drops.add(scheduler.nowMicros());
     }
 
     @Override

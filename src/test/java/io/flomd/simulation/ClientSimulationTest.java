@@ -25,31 +25,39 @@ class ClientSimulationTest {
 
     enum Fault {
         LEASE_COUNTED_FROM_THE_ANSWER(
-                699, "client/lease/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
+                814, "client/lease/LeaseSession", "onConfirmed", "sentNanos", "nowNanos", "that has ended"),
         LEASE_ENDED_WHILE_HOLDERS_STOP(
-                329, "client/lease/AbandonedLeases", "onWorkEnded", "allMatch", "true", "that has ended"),
+                382, "client/lease/AbandonedLeases", "onWorkEnded", "allMatch", "true", "that has ended"),
         ONE_LONG_ATTEMPT(
-                431, "client/failover/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
-        LATE_ANSWERS_IGNORED(1366, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
+                564, "client/failover/Failover", "leaseAnswerNanos", "max", "remainingNanos", "could have renewed"),
+        LATE_ANSWERS_IGNORED(1587, "client/lease/LeaseLinks", "MAX_LINKS", "", "1", "could have renewed"),
         NO_WAIT_FOR_A_SERVER(0, "client/failover/Patience", "of", "mayWait", "false", "has given up"),
         PROMISE_CONFIRMED_BUT_STILL_TRUSTED(
-                564,
+                801,
                 "client/lease/LeaseValidity",
                 "untilNanos",
                 "untilNanos",
                 "(heard > 0 ? trust.confirmedNanos() + 90_000_000_000L : $)",
                 "that has ended"),
-        PROMISE_TO_LEASE_NOT_HONOURED(525, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
+        PROMISE_TO_LEASE_NOT_HONOURED(667, "table/Leases", "runDeadline", "prolongs", "false", "that has ended"),
         RESUMPTION_TAKEN_AS_CONFIRMATION(
-                103, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "was released while"),
+                202, "table/SessionCleanup", "end", "keeps", "(session.promise = null) != null", "was released while"),
         LAST_NODE_PROMISES_NOTHING(
-                303, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
-        CONNECTION_COUNTED_FROM_THE_ANSWER(130, SESSION, "onAnswer", "sentNanos", "nowNanos", "was released while"),
-        SOCKET_CLOSED_WHILE_HOLDERS_STOP(52, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
-        PROMISE_TRUSTED_AFTER_RESUMPTION(704, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
-        RELEASES_NOT_REPEATED(213, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
+                327, "cluster/Departure", "update", "nodesAboutToLoseMajority", "List.of()", "has noticed a restart"),
+        CONNECTION_COUNTED_FROM_THE_ANSWER(274, SESSION, "onAnswer", "sentNanos", "nowNanos", "was released while"),
+        SOCKET_CLOSED_WHILE_HOLDERS_STOP(266, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
+        PROMISE_TRUSTED_AFTER_RESUMPTION(866, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
+        RELEASES_NOT_REPEATED(216, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
         SESSION_ENDED_WHILE_ONE_JOB_STOPS(52, SESSION, "onWorkEnded", "isEmpty", "true", "was released while"),
         LATE_RELEASE_DROPPED(23, SESSION, "claimSearch", "isSearching", "true", "stays taken"),
+        STOP_TIME_IGNORED_AFTER_DEAD_PROXY(
+                0, "table/SessionCleanup", "close", "appliesAfter", "false", "was released while"),
+        STOP_TIME_IGNORED_AFTER_REVOCATION(
+                0, "table/StoppingLocks", "wouldStop", "micros", "0", "was released while its job stops"),
+        STOP_TIME_NOT_STATED(0, SESSION, "announcing", "stopTime", "null", "was released while"),
+        NO_FAREWELL(0, SESSION, "takeFarewell", "FAREWELL", "null", "revoked holder has stopped"),
+        SOCKET_CLOSED_BEFORE_THE_FAREWELL(
+                0, SESSION, "lingersUntilNanos", "max", "clock.endNanos()", "revoked holder has stopped"),
         REQUESTS_NOT_SENT_AGAIN(
                 180, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 

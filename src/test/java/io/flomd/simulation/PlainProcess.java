@@ -1,10 +1,13 @@
 package io.flomd.simulation;
 
 import io.flomd.client.ClientSettings;
+import io.flomd.client.JobLocks;
 import io.flomd.client.LockLoss;
 import io.flomd.client.ServerAddress;
 import io.flomd.client.connection.PlayedConnectionSession;
 import io.flomd.client.failover.PlayedHost;
+import io.flomd.simulation.SimulatedApplication.Outcome;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,17 +16,13 @@ import java.util.Random;
 
 /**
  * A process without a lease that works under one or two locks on one connection, and judges the real client by the rows
- * of guarantees.md. Its work ignores the loss of a lock for as long as the client allows.
+ * of guarantees.md. Its work ignores the loss of a lock for up to its time to stop.
  */
 final class PlainProcess implements PlayedConnectionSession.Caller {
     private static final long SECOND = 1_000_000;
 
     private static final long RESET_NOTICE_MICROS = 3 * SECOND;
     private static final String SHARED = "/plain";
-    private static final ClientSettings SETTINGS = ClientSettings.builder(new ServerAddress.Tcp("simulated", 1))
-            .peerId(null)
-            .program(null)
-            .build();
 
     final ClientHost host;
     final PlayedConnectionSession session;
@@ -34,21 +33,27 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
     private final Queue<String> wanted = new ArrayDeque<>();
     private final List<Work> works = new ArrayList<>();
 
+    private final List<Eviction> evictions = new ArrayList<>();
+    private final Duration stopTime;
+    /** Whether this is the command, whose time to stop also applies on a direct connection. */
+    private final boolean isCommand;
+
     private boolean hasEnded;
     /** Work that was paused cannot stop in time, so only what it believes is judged. */
     private boolean wasPaused;
-    /** Whether a proxy or a reset has closed the socket. A server takes that as a release, so fencing is needed. */
-    private boolean wasReset;
+    /** Whether a library's direct connection was reset. A server takes that for the end of the process. */
+    private boolean seemsDead;
 
     private long servedSinceMicros;
 
     private static final class Work {
         final String name;
+        final Hold hold;
         long endMicros = Long.MAX_VALUE;
-        boolean isFree;
 
-        Work(String name) {
-            this.name = name;
+        Work(Hold hold) {
+            this.name = hold.name;
+            this.hold = hold;
         }
 
         boolean isRunning() {
@@ -61,7 +66,14 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
         this.scheduler = scheduler;
         this.random = random;
         this.world = world;
-        this.session = new PlayedConnectionSession(SETTINGS, host, this);
+        this.stopTime = Hold.someStopTime(random);
+        this.isCommand = random.nextBoolean();
+        ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("simulated", 1))
+                .stopTime(stopTime)
+                .peerId(null)
+                .program(null);
+        this.session = new PlayedConnectionSession(
+                (isCommand ? JobLocks.forChildProcesses(settings) : settings).build(), host, this);
         wanted.add(name);
         if (random.nextBoolean()) {
             wanted.add(random.nextBoolean() ? SHARED : name + "b");
@@ -74,27 +86,30 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
     }
 
     @Override
-    public void onDecided(boolean isGranted) {
-        if (isGranted) {
-            Work work = new Work(wanted.remove());
-            require(wasPaused || wasReset || !world.isWorkingOn(work.name), work.name + " overlaps with another job");
-            works.add(work);
-            host.time.after(
-                    random.nextLong((random.nextInt(4) == 0 ? 2 : 150) * SECOND),
-                    () -> end(work, SimulatedApplication.Outcome.FINISHED_WITHOUT_LEASE));
-        } else {
-            wanted.clear();
-        }
-        if (wanted.isEmpty()) {
-            closeIfIdle();
-        } else {
+    public void onGranted(long token) {
+        Work work = new Work(new Hold(wanted.remove(), token, host, stopTime, evictions, false));
+        require(!isProtected(work) || !world.isWorkingOn(work.name), work.name + " overlaps with another job");
+        works.add(work);
+        world.onGranted(work.hold);
+        host.time.after(
+                random.nextLong((random.nextInt(4) == 0 ? 2 : 150) * SECOND),
+                () -> end(work, Outcome.FINISHED_WITHOUT_LEASE));
+        if (!wanted.isEmpty()) {
             session.acquire(wanted.element());
         }
     }
 
     @Override
+    public void onFailed() {
+        wanted.clear();
+        closeIfIdle();
+    }
+
+    @Override
     public void onResumed() {
-        world.outcomes.add(SimulatedApplication.Outcome.RESUMED);
+        world.outcomes.add(Outcome.RESUMED);
+        // A promise has overtaken the end of the former connection.
+        evictions.removeIf(eviction -> !eviction.isRevocation);
     }
 
     @Override
@@ -103,25 +118,38 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
         for (Work work : works) {
             if (work.isRunning()) {
                 require(!world.isOrdinaryDay, work.name + " has noticed a restart: " + loss);
-                require(host.mayLoseConnections, work.name + " was lost after harmless faults: " + loss);
-                require(nanosToStop <= 29_000 * SECOND, work.name + " may go on for " + nanosToStop + " ns");
+                require(
+                        host.mayLoseConnections || work.hold.isRevoked(),
+                        work.name + " was lost after harmless faults: " + loss);
                 host.after(
-                        Math.max(0, nanosToStop - 2_000),
-                        () -> end(
-                                work,
-                                wasReset
-                                        ? SimulatedApplication.Outcome.RESET
-                                        : SimulatedApplication.Outcome.LOST_WITHOUT_LEASE));
+                        work.hold.onLost(scheduler.nowMicros(), nanosToStop, random),
+                        () -> end(work, outcomeOfLoss(work)));
             }
         }
     }
 
-    /** Called when something between the client and its server has closed this socket. */
-    void onReset(PlayedHost.Socket socket) {
+    private Outcome outcomeOfLoss(Work work) {
+        if (!isProtected(work)) {
+            return Outcome.UNPROTECTED;
+        } else if (work.hold.isRevoked()) {
+            return Outcome.REVOKED_WITHOUT_LEASE;
+        }
+        return evictions.isEmpty() ? Outcome.LOST_WITHOUT_LEASE : Outcome.CLOSED_BY_PROXY;
+    }
+
+    /**
+     * Called when something between the client and its server has closed this socket.
+     *
+     * @param delayMicros how long the server may need to notice that
+     */
+    void onClosed(PlayedHost.Socket socket, long delayMicros) {
         if (!session.uses(socket)) {
             return;
         }
-        wasReset = true;
+        seemsDead |= host.isDirect && !isCommand;
+        if (!hasEnded && !session.isSuspended()) {
+            evictions.add(world.evict(false, host, delayMicros));
+        }
         long resetMicros = scheduler.nowMicros();
         scheduler.after(
                 RESET_NOTICE_MICROS,
@@ -130,17 +158,30 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
                         this + " has not noticed the end of its connection"));
     }
 
-    /** Checks that nothing here relies on a lock that the table has released. A shared name identifies no holder. */
-    void onReleased(String name) {
+    /** Checks that nothing here relies on a lock that the table has released. */
+    void onFreed(Hold hold) {
         for (Work work : works) {
-            if (work.name.equals(name) && !name.equals(SHARED)) {
-                work.isFree = true;
-                require(!isWorkingOn(name), name + " was released while its job works");
+            if (work.hold == hold && work.isRunning()) {
+                require(!isProtected(work), work.name + " was released while its job works");
                 require(
-                        !work.isRunning() || wasReset || host.time.isAsleep() || !session.isTrusted(),
-                        name + " was released while its client trusts it");
+                        seemsDead
+                                || hold.hasMissedLoss()
+                                || wasPausedWhileEvicted()
+                                || host.time.isAsleep()
+                                || !session.isTrusted(),
+                        work.name + " was released while its client trusts it");
             }
         }
+    }
+
+    /** A paused process reads the news of an eviction only when it resumes. */
+    private boolean wasPausedWhileEvicted() {
+        return wasPaused && !evictions.isEmpty();
+    }
+
+    /** Whether the guarantees rule out that another job overlaps with this work. */
+    private boolean isProtected(Work work) {
+        return !wasPaused && !seemsDead && !work.hold.hasMissedLoss();
     }
 
     /** Records whether this client could reach a working server at this moment, and checks its releases. */
@@ -150,28 +191,25 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
         servedSinceMicros = isServed && host.isHealthy() && !host.isStranded() ? servedSinceMicros : now;
         for (Work work : works) {
             if (world.hasOnlyStops
-                    && !isSettled(work)
+                    && !work.hold.isFree()
                     && now - Math.max(work.endMicros, servedSinceMicros) > ClientSimulation.DELIVERY_MICROS) {
-                world.fail(work.name + " stays taken after its release");
+                world.requireFree(work.hold, "after its release");
             }
         }
     }
 
     boolean isWorkingOn(String name) {
-        return !wasPaused && !wasReset && works.stream().anyMatch(work -> work.isRunning() && work.name.equals(name));
+        return works.stream().anyMatch(work -> work.isRunning() && work.name.equals(name) && isProtected(work));
     }
 
     boolean isOver() {
         return wanted.isEmpty() && works.stream().noneMatch(Work::isRunning);
     }
 
-    private static boolean isSettled(Work work) {
-        return work.isFree || work.name.equals(SHARED);
-    }
-
-    private void end(Work work, SimulatedApplication.Outcome outcome) {
+    private void end(Work work, Outcome outcome) {
         if (work.isRunning()) {
             work.endMicros = scheduler.nowMicros();
+            work.hold.onWorkEnded(work.endMicros);
             world.outcomes.add(outcome);
             session.release(work.name);
             closeIfIdle();
@@ -180,6 +218,8 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
 
     private void closeIfIdle() {
         if (isOver()) {
+            // The locks of a revoked connection pass on together.
+            works.forEach(work -> work.hold.onReleased(scheduler.nowMicros()));
             session.close();
         }
     }

@@ -335,6 +335,7 @@ final class RaftNode implements ReplicatedLog {
     public CompletionStage<Void> propose(byte[] entry) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (!leads() || closed || random.nextInt(500) == 0) {
+            witness.onDropped();
             done.completeExceptionally(new IllegalStateException("not taken"));
             return done;
         }
@@ -342,6 +343,8 @@ final class RaftNode implements ReplicatedLog {
         if (random.nextInt(300) > 0) {
             // In one of 300 cases the future is not stored, so that the caller never gets a result.
             proposals.put(disk.last(), done);
+        } else {
+            witness.onDropped();
         }
         replicate();
         return done;
@@ -533,6 +536,8 @@ final class RaftNode implements ReplicatedLog {
                 nodes[to].machine.onMessage(message);
                 links.send(to, id, () -> told.complete(null));
             });
+        } else {
+            witness.onDropped();
         }
         if (fate > 96) {
             links.send(id, to, random.nextInt(8_000_000), () -> nodes[to].machine.onMessage(message));

@@ -11,6 +11,7 @@ import io.flomd.engine.LeaseSecret;
 import io.flomd.table.model.SessionId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An application that runs jobs through the real Java client, and judges what the client tells it. A job ignores the
- * loss of its lock for as long as the client allows.
+ * loss of its lock for up to its time to stop.
  */
 final class SimulatedApplication {
     private static final long SECOND = 1_000_000;
@@ -41,6 +42,12 @@ final class SimulatedApplication {
     /** The leases that were given up and still exist, with the moments by which their jobs have stopped. */
     private final Map<SessionId, Long> lostLeases = new LinkedHashMap<>();
 
+    private final Map<String, List<Eviction>> evictionsByLease = new HashMap<>();
+    /** The jobs that have ended, but whose locks wait for the other jobs of a revoked lease. */
+    private final List<Job> stopped = new ArrayList<>();
+
+    private final Duration stopTime;
+
     private long servedSinceMicros;
     /** When the latest undisturbed period began that was long enough for a renewal. */
     private long chanceMicros = Long.MIN_VALUE;
@@ -54,17 +61,22 @@ final class SimulatedApplication {
         NO_SERVER,
         FINISHED_WITHOUT_LEASE,
         LOST_WITHOUT_LEASE,
-        RESET,
+        REVOKED,
+        REVOKED_WITHOUT_LEASE,
+        CLOSED_BY_PROXY,
+        UNPROTECTED,
         RESUMED
     }
 
-    SimulatedApplication(Scheduler scheduler, Random random, ClientSimulation world) {
+    SimulatedApplication(Scheduler scheduler, Random random, ClientSimulation world, boolean isDirect) {
         this.scheduler = scheduler;
         this.random = random;
         this.world = world;
-        this.host = new ClientHost(scheduler, random, world);
+        this.host = new ClientHost(scheduler, random, world, isDirect);
+        this.stopTime = Hold.someStopTime(random);
         ClientSettings settings = ClientSettings.builder(new ServerAddress.Tcp("simulated", 1))
                 .lease(TTL)
+                .stopTime(stopTime)
                 .reconnectTimeout(RECONNECT_TIMEOUT)
                 .peerId(null)
                 .program(null)
@@ -104,9 +116,20 @@ final class SimulatedApplication {
     void onSessionEnded(SessionId ended) {
         lostLeases.remove(ended);
         for (Job job : jobs) {
-            if (job.secret != null && LeaseSecret.keyOf(job.secret).session().equals(ended)) {
+            if (job.secret != null
+                    && !job.hold.isRevoked()
+                    && LeaseSecret.keyOf(job.secret).session().equals(ended)) {
                 require(!job.isWorking(), job + " still works under a lease that has ended");
                 require(host.time.isAsleep() || !session.trusts(job.secret), job + " trusts a lease that has ended");
+            }
+        }
+    }
+
+    /** Checks that the table has kept a revoked lock until its job has stopped. */
+    void onFreed(Hold hold) {
+        for (Job job : jobs) {
+            if (job.hold == hold && hold.isRevoked()) {
+                require(!job.isWorking(), hold.name + " was released while its job stops");
             }
         }
     }
@@ -122,15 +145,16 @@ final class SimulatedApplication {
         private final long startMicros = scheduler.nowMicros();
         private final long startNanos = host.nanos();
         private @Nullable String secret;
+        private @Nullable Hold hold;
         private Runnable release = () -> {};
 
         Job(LockRequest request) {
             this.request = request;
         }
 
-        /** A job that was paused cannot stop in time, so only what it believes is judged. */
+        /** A job that was paused, or cut off from the news of a revocation, cannot stop in time. */
         boolean isWorking() {
-            return secret != null && !wasPaused();
+            return hold != null && !wasPaused() && !hold.hasMissedLoss();
         }
 
         private boolean wasPaused() {
@@ -139,8 +163,15 @@ final class SimulatedApplication {
 
         @Override
         public void onGranted(String lease, long token, Runnable release) {
-            require(wasPaused() || !world.isWorkingOn(request), this + " overlaps with another job");
+            String name = request.resource().text();
+            List<Eviction> evictions = evictionsByLease.computeIfAbsent(lease, none -> new ArrayList<>());
+            Hold granted = new Hold(name, token, host, stopTime, evictions, true);
+            require(
+                    wasPaused() || granted.hasMissedLoss() || !world.isWorkingOn(request),
+                    this + " overlaps with another job");
             secret = lease;
+            hold = granted;
+            world.onGranted(granted);
             this.release = release;
             host.time.after(
                     random.nextInt(random.nextBoolean() ? 120_000_000 : 2_000_000), () -> end(Outcome.FINISHED));
@@ -173,12 +204,16 @@ final class SimulatedApplication {
         public void onLost(LockLoss loss, long nanosToStop) {
             require(!world.isOrdinaryDay, this + " has noticed a restart: " + loss);
             require(
-                    wasPaused() || chanceMicros < scheduler.nowMicros() - RENEWAL_PERIOD_MICROS,
+                    wasPaused() || hold.isRevoked() || chanceMicros < scheduler.nowMicros() - RENEWAL_PERIOD_MICROS,
                     this + " has lost a lock that it could have renewed: " + loss);
+            long now = scheduler.nowMicros();
             if (loss.kind() == LockLoss.Kind.CONNECTION_BROKEN) {
-                lostLeases.put(LeaseSecret.keyOf(secret).session(), scheduler.nowMicros() + nanosToStop / 1_000);
+                long stoppedMicros = now + Math.min(nanosToStop, stopTime.toNanos()) / 1_000;
+                lostLeases.put(LeaseSecret.keyOf(secret).session(), stoppedMicros);
             }
-            host.after(nanosToStop - Math.min(nanosToStop, 2_000), () -> end(Outcome.LOST));
+            host.after(
+                    hold.onLost(now, nanosToStop, random),
+                    () -> end(hold.isRevoked() && isWorking() ? Outcome.REVOKED : Outcome.LOST));
             if (random.nextInt(4) == 0) {
                 // The network returns just too late, and another job begins while this one is still stopping.
                 host.after(0, () -> {
@@ -192,7 +227,23 @@ final class SimulatedApplication {
         private void end(Outcome outcome) {
             if (jobs.remove(this)) {
                 world.outcomes.add(outcome);
+                if (hold != null) {
+                    recordRelease();
+                }
                 release.run();
+            }
+        }
+
+        /** The locks of a revoked lease pass on together, when its last job has stopped. */
+        private void recordRelease() {
+            hold.onWorkEnded(scheduler.nowMicros());
+            stopped.add(this);
+            if (hold.ofSession.isEmpty() || jobs.stream().noneMatch(other -> secret.equals(other.secret))) {
+                List<Job> released = stopped.stream()
+                        .filter(job -> secret.equals(job.secret))
+                        .toList();
+                released.forEach(job -> job.hold.onReleased(scheduler.nowMicros() + job.request.keepMillis() * 1_000));
+                stopped.removeAll(released);
             }
         }
 

@@ -11,7 +11,7 @@ import java.util.function.Function;
 final class SimulatedLink {
     private static final int USUAL_DELAY_MICROS = 2_000;
     private static final int RARE_DELAY_MICROS = 300_000;
-    private static final int NOTICE_OF_CUT_MICROS = 2_000_000;
+    static final int NOTICE_OF_CUT_MICROS = 2_000_000;
 
     /** The server's end of a rejected connection, which ignores everything. */
     static final End NOBODY = new End() {
@@ -31,6 +31,9 @@ final class SimulatedLink {
     private final Direction toClient;
     private boolean cut;
 
+    /** Whether the server knows that no proxy is in between. */
+    boolean isDirect;
+
     /** One side of a connection. */
     interface End {
         void onBytes(byte[] bytes);
@@ -39,6 +42,11 @@ final class SimulatedLink {
         void onFinished();
 
         void onCut();
+
+        /** Called on the server's side when its keepalive probes have got no answer. */
+        default void onVanished() {
+            onCut();
+        }
     }
 
     final class Direction {
@@ -96,9 +104,18 @@ final class SimulatedLink {
     }
 
     void cut() {
+        cut(toServer.receiver::onCut);
+    }
+
+    /** Cuts the connection of a client that has been silent for too long. */
+    void timeOut() {
+        cut(toServer.receiver::onVanished);
+    }
+
+    private void cut(Runnable atServer) {
         if (!cut) {
             cut = true;
-            scheduler.after(random.nextInt(NOTICE_OF_CUT_MICROS), toServer.receiver::onCut);
+            scheduler.after(random.nextInt(NOTICE_OF_CUT_MICROS), atServer);
             scheduler.after(random.nextInt(NOTICE_OF_CUT_MICROS), toClient.receiver::onCut);
         }
     }

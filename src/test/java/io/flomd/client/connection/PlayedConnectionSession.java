@@ -1,6 +1,7 @@
 package io.flomd.client.connection;
 
 import io.flomd.client.ClientSettings;
+import io.flomd.client.Internals;
 import io.flomd.client.LockLoss;
 import io.flomd.client.ServerUnavailableException;
 import io.flomd.client.failover.Failover;
@@ -32,12 +33,17 @@ public final class PlayedConnectionSession {
     public interface Caller {
         void onConnected();
 
-        /** Reports the outcome of the pending request, or that no server was reached. */
-        void onDecided(boolean isGranted);
+        void onGranted(long token);
+
+        /** Reports that the pending request has failed, or that no server was reached. */
+        void onFailed();
 
         void onResumed();
 
-        /** Reports the end of the session, with the time for which work may continue. */
+        /**
+         * Reports the end of the session, with the time that it leaves for work, or {@link Long#MAX_VALUE} if it sets
+         * none.
+         */
         void onEnded(LockLoss loss, long nanosToStop);
     }
 
@@ -66,7 +72,7 @@ public final class PlayedConnectionSession {
         line = new Line();
         connector.connect(Failover.Attempt.ANY, line, (address, socket) -> {
             if (socket == null) {
-                caller.onDecided(false);
+                caller.onFailed();
             } else {
                 session = line.open(address, socket);
                 caller.onConnected();
@@ -86,6 +92,7 @@ public final class PlayedConnectionSession {
     /** Releases a lock whose work has ended. */
     public void release(String name) {
         if (session.end() == null) {
+            session.onReleased();
             send(new FlomMessage.Unlock(name, false), null);
         } else {
             session.onLostLockReleased(new FlomMessage.Unlock(name, true));
@@ -109,6 +116,7 @@ public final class PlayedConnectionSession {
         }
         session.onClosing();
         if (session.mayCloseSocket()) {
+            sayFarewell();
             line.socket.close();
         }
         host.after(
@@ -176,7 +184,7 @@ public final class PlayedConnectionSession {
                 host.after(nanosUntil(session.lingersUntilNanos()), line::abandon);
             }
             Long stopBy = session.stopByNanos();
-            caller.onEnded(ended.end().asLoss(), stopBy == null ? 0 : nanosUntil(stopBy));
+            caller.onEnded(ended.end().asLoss(), stopBy == null ? Long.MAX_VALUE : nanosUntil(stopBy));
             fail(ended.open());
         }
     }
@@ -192,18 +200,28 @@ public final class PlayedConnectionSession {
 
     private void reportDecision() {
         if (request != null && !request.state().isOpen()) {
-            boolean isGranted = request.state() == ConnectionRequest.State.HELD;
+            ConnectionRequest decided = request;
             request = null;
-            if (isGranted) {
+            if (decided.state() == ConnectionRequest.State.HELD) {
                 session.onHeld(requestedName);
+                caller.onGranted(decided.answer().token());
+            } else {
+                caller.onFailed();
             }
-            caller.onDecided(isGranted);
         }
     }
 
     private void closeSocket() {
         if (session.mayCloseSocket()) {
+            sayFarewell();
             line.close();
+        }
+    }
+
+    private void sayFarewell() {
+        FlomMessage farewell = session.takeFarewell();
+        if (farewell != null) {
+            line.socket.write(MessageWriter.encode(farewell));
         }
     }
 
@@ -292,6 +310,7 @@ public final class PlayedConnectionSession {
             socket = opened;
             owner = new ConnectionSession(new ConnectionSession.Endpoints(address, "192.0.2.1:1", false), host.nanos());
             owner.enableHeartbeats();
+            owner.stateStopTime(Internals.statedStopTime(settings));
             return owner;
         }
 

@@ -35,7 +35,7 @@ public final class PlayedSession {
 
         void onFailed(RuntimeException why);
 
-        /** Reports a loss, with the time for which the work may continue. */
+        /** Reports a loss, with the time that the lease leaves for work, or {@link Long#MAX_VALUE} if it sets none. */
         void onLost(LockLoss loss, long nanosToStop);
     }
 
@@ -132,13 +132,15 @@ public final class PlayedSession {
             }
             if (!isLost && state.loss != null) {
                 isLost = true;
-                caller.onLost(state.loss, state.stopByNanos == null ? 0 : Math.max(0, state.stopByNanos - lastNanos));
+                caller.onLost(
+                        state.loss,
+                        state.stopByNanos == null ? Long.MAX_VALUE : Math.max(0, state.stopByNanos - lastNanos));
             }
         }
 
         private void release() {
             run(now -> {
-                state.release(false);
+                state.release(isLost);
                 session.onChanged(state, now);
             });
         }
