@@ -48,18 +48,18 @@ class ClientSimulationTest {
         SOCKET_CLOSED_WHILE_HOLDERS_STOP(266, SESSION, "onTime", "LINGERING", "State.ENDED", "was released while"),
         PROMISE_TRUSTED_AFTER_RESUMPTION(866, SESSION, "resume", "clock", "SessionClock unused", "was released while"),
         RELEASES_NOT_REPEATED(216, SESSION, "resume", "takeAll", "List.of()", "stays taken"),
-        SESSION_ENDED_WHILE_ONE_JOB_STOPS(52, SESSION, "onWorkEnded", "isEmpty", "true", "was released while"),
+        SESSION_ENDED_WHILE_ONE_JOB_STOPS(8, SESSION, "onWorkEnded", "remove", "holders.clear()", "was released while"),
         LATE_RELEASE_DROPPED(23, SESSION, "claimSearch", "isSearching", "true", "stays taken"),
         STOP_TIME_IGNORED_AFTER_DEAD_PROXY(
-                0, "table/SessionCleanup", "close", "appliesAfter", "false", "was released while"),
+                6, "table/SessionCleanup", "close", "appliesAfter", "false", "was released while"),
         STOP_TIME_IGNORED_AFTER_REVOCATION(
-                0, "table/StoppingLocks", "wouldStop", "micros", "0", "was released while its job stops"),
-        STOP_TIME_NOT_STATED(0, SESSION, "announcing", "stopTime", "null", "was released while"),
-        NO_FAREWELL(0, SESSION, "takeFarewell", "FAREWELL", "null", "revoked holder has stopped"),
+                1, "table/StoppingLocks", "wouldStop", "micros", "0", "was released while its job stops"),
+        STOP_TIME_NOT_STATED(1, SESSION, "announcing", "stopTime", "null", "was released while"),
+        NO_FAREWELL(10, SESSION, "takeFarewell", "FAREWELL", "null", "revoked holder has stopped"),
         SOCKET_CLOSED_BEFORE_THE_FAREWELL(
-                0, SESSION, "lingersUntilNanos", "max", "clock.endNanos()", "revoked holder has stopped"),
+                43, SESSION, "lingersUntilNanos", "max", "clock.endNanos()", "revoked holder has stopped"),
         REQUESTS_NOT_SENT_AGAIN(
-                180, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
+                222, "client/lease/SessionRequests", "attach", "resend", "request -> {}", "has not ended");
 
         /**
          * The seed at which the search begins. A change to the simulation makes the search longer, but does not fail
