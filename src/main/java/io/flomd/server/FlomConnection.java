@@ -164,10 +164,20 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
             onSilence();
             return;
         }
+        if (event instanceof ChannelInputShutdownEvent) {
+            noteReset();
+        }
         if (event instanceof ChannelInputShutdownEvent || event == SslCloseCompletionEvent.SUCCESS) {
             process(Conversation::onInputEnd);
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    /** Only the peer's own process can reset a Unix socket. */
+    private void noteReset() {
+        if (isDirect && !info.isUnix() && !ProcessEndWatch.isFin(channel)) {
+            conversation().onReset();
+        }
     }
 
     @Override
@@ -177,6 +187,7 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
             watch.cancel();
         }
         endLocalWatch();
+        noteReset();
         conversation().onConnectionClosed();
         setBlocked(false);
         outbox.discard();

@@ -108,11 +108,17 @@ public final class ProcessEndWatch extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Asks the kernel where possible, because a read after a reset can also return the end of the stream. */
     private static boolean isBareFin(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        if (!channel.isActive()
-                || (tls != null && (tls.engine().isInboundDone() || tls.engine().isOutboundDone()))) {
+        return (tls == null || !(tls.engine().isInboundDone() || tls.engine().isOutboundDone())) && isFin(channel);
+    }
+
+    /**
+     * Whether a FIN has ended the channel's input. This asks the kernel where possible, because a read after a reset
+     * can also return the end of the stream.
+     */
+    public static boolean isFin(Channel channel) {
+        if (!channel.isActive()) {
             return false;
         }
         if (channel instanceof EpollSocketChannel epoll) {

@@ -67,6 +67,17 @@ class StopTimeRulesTest extends ServerUnderTest {
     }
 
     @Test
+    @Rule("LK-394")
+    void keepsLockOfDirectConnectionThatIsReset() {
+        TestServer server = ownServer(limits());
+
+        holder(server, true, "stop=7000").client.reset();
+
+        await().until(() -> server.engine.query(LockTable::stoppingLocks) == 1);
+        assertThat(peer(server).tryLock("job")).isEqualTo(BUSY);
+    }
+
+    @Test
     void silenceAddsNoStopTime() {
         TestServer server = closeAfterTest(new TestServer(
                 TestServer.with(TestServer.settings("127.0.0.1"), "keepalive", new ServerSettings.Keepalive(2, 1, 1)),

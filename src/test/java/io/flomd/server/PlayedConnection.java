@@ -99,6 +99,11 @@ public final class PlayedConnection implements ClientLink {
         conversation().onInputEnd();
     }
 
+    public void onReset() {
+        conversation().onReset();
+        conversation().onInputEnd();
+    }
+
     /** Called when the client has been silent for the keepalive detection time. */
     public void onVanished() {
         conversation().onVanished();

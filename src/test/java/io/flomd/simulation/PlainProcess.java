@@ -35,14 +35,10 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
 
     private final List<Eviction> evictions = new ArrayList<>();
     private final Duration stopTime;
-    /** Whether this is the command, whose time to stop also applies on a direct connection. */
-    private final boolean isCommand;
 
     private boolean hasEnded;
     /** Work that was paused cannot stop in time, so only what it believes is judged. */
     private boolean wasPaused;
-    /** Whether a library's direct connection was reset. A server takes that for the end of the process. */
-    private boolean seemsDead;
 
     private long servedSinceMicros;
 
@@ -67,7 +63,8 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
         this.random = random;
         this.world = world;
         this.stopTime = Hold.someStopTime(random);
-        this.isCommand = random.nextBoolean();
+        // The time to stop of the command also applies after the end of its process.
+        boolean isCommand = random.nextBoolean();
         ClientSettings.Builder settings = ClientSettings.builder(new ServerAddress.Tcp("simulated", 1))
                 .stopTime(stopTime)
                 .peerId(null)
@@ -146,7 +143,6 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
         if (!session.uses(socket)) {
             return;
         }
-        seemsDead |= host.isDirect && !isCommand;
         if (!hasEnded && !session.isSuspended()) {
             evictions.add(world.evict(false, host, delayMicros));
         }
@@ -164,11 +160,7 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
             if (work.hold == hold && work.isRunning()) {
                 require(!isProtected(work), work.name + " was released while its job works");
                 require(
-                        seemsDead
-                                || hold.hasMissedLoss()
-                                || wasPausedWhileEvicted()
-                                || host.time.isAsleep()
-                                || !session.isTrusted(),
+                        hold.hasMissedLoss() || wasPausedWhileEvicted() || host.time.isAsleep() || !session.isTrusted(),
                         work.name + " was released while its client trusts it");
             }
         }
@@ -181,7 +173,7 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
 
     /** Whether the guarantees rule out that another job overlaps with this work. */
     private boolean isProtected(Work work) {
-        return !wasPaused && !seemsDead && !work.hold.hasMissedLoss();
+        return !wasPaused && !work.hold.hasMissedLoss();
     }
 
     /** Records whether this client could reach a working server at this moment, and checks its releases. */

@@ -73,6 +73,7 @@ public final class Conversation {
 
     private State state = NEW;
     private Disconnect disconnect = Disconnect.BROKEN;
+    private boolean wasReset;
     private CloseMode closeMode = CloseMode.CLOSE;
     private boolean sessionEnded;
     /** Whether the client has closed its side of the connection. */
@@ -138,9 +139,14 @@ public final class Conversation {
         disconnect = Disconnect.WORK_ENDED;
     }
 
+    /** Called before a connection ends without a FIN. A firewall can cause that, so the client may be alive. */
+    public void onReset() {
+        wasReset = true;
+    }
+
     private void noteInputEnd() {
         inputEnded = true;
-        if (disconnect == Disconnect.BROKEN && link.isDirect()) {
+        if (disconnect == Disconnect.BROKEN && link.isDirect() && !wasReset) {
             disconnect = Disconnect.PROCESS_ENDED;
         }
     }

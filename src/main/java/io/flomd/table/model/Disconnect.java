@@ -2,7 +2,7 @@ package io.flomd.table.model;
 
 /** What a server knows about a client whose connection has ended. Commands store the names of these constants. */
 public enum Disconnect {
-    /** The client may be alive, because a proxy or the server has closed the connection. */
+    /** The client may be alive, because a proxy, a firewall or the server has closed the connection. */
     BROKEN,
     /** The client's own host has closed the connection without notice, so its process has ended. */
     PROCESS_ENDED,

@@ -31,6 +31,11 @@ enum Client {
         return this == ATTACHED_SPRING || this == ATTACHED_PYTHON || this == ATTACHED_NODE;
     }
 
+    /** Whether a server can tell from the close of a direct connection that the work has ended. */
+    boolean endsWithItsProcess() {
+        return this == JAVA || attachesLease();
+    }
+
     boolean isScheduled() {
         return this == CRONTAB || this == ONCE_PER;
     }

@@ -129,7 +129,7 @@ final class FailureTable {
         if (client.hasLease()) {
             return new Row(failure, "other lease", 0, SESSION);
         }
-        return client.isCommand() || cell.proxied()
+        return client.isCommand() || cell.proxied() || cell.moment() != Moment.HOLDING
                 ? new Row(failure, "other connection", 0, STOP_TIME + HANDOVER)
                 : new Row(failure, "direct connection of a library", 0, HANDOVER);
     }

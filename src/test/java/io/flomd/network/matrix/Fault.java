@@ -132,9 +132,9 @@ enum Fault {
         switch (this) {
             case NONE -> {}
             case CLIENT_KILLED -> {
-                // A suspended client leaves heartbeats unread, so its death is a reset, which crash detection ignores.
+                // A suspended client leaves heartbeats unread, so its death is a reset, which proves no crash.
                 contests.stream()
-                        .filter(contest -> contest.client().attachesLease())
+                        .filter(contest -> contest.client().endsWithItsProcess())
                         .forEach(contest -> contest.holder().kill());
                 // The others are suspended first, so that none of them can react to the death of another.
                 site.holderHost.signalAll("STOP");

@@ -140,12 +140,13 @@ final class Trial {
                 .toList());
     }
 
-    /** Crash detection promises nothing for a process that dies with an unread heartbeat or during a renewal. */
+    /** The server cannot detect the crash of a process that dies with an unread heartbeat or during a renewal. */
     private void awaitGapBetweenHeartbeats() {
         Heartbeats.awaitGap(
                 site.holderHost,
                 contests.stream()
-                        .filter(contest -> contest.client().attachesLease() && contest.isHandedOverAtOnce())
+                        .filter(contest -> contest.client().endsWithItsProcess()
+                                && contest.promise().nextMillis() < Timers.STOP_TIME)
                         .map(contest -> contest.holder().pid())
                         .toList());
     }
