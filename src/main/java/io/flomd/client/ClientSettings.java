@@ -29,7 +29,6 @@ public final class ClientSettings {
     public static final Duration MAX_STOP_TIME = Duration.ofMillis(StopAttributes.MAX_MILLIS - STOP_MARGIN_MILLIS);
 
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
-    private static final BooleanSupplier EVERY_THREAD = () -> true;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -68,7 +67,7 @@ public final class ClientSettings {
     private final @Nullable ClientToken clientToken;
     private final @Nullable String serviceName;
     private final int maxOutageWaiters;
-    private final BooleanSupplier isLimitedThread;
+    private final @Nullable BooleanSupplier isLimitedThread;
 
     private ClientSettings(Builder builder) {
         server = builder.server;
@@ -338,7 +337,7 @@ public final class ClientSettings {
 
     /** Whether {@link #maxOutageWaiters} can turn away a call of the current thread. */
     boolean limitsCurrentThread() {
-        return isLimitedThread.getAsBoolean();
+        return isLimitedThread == null || isLimitedThread.getAsBoolean();
     }
 
     /** Whether the application has asked for an early failure, by shortening the answer timeout. */
@@ -379,7 +378,7 @@ public final class ClientSettings {
         private Duration closeTimeout = CLOSE_TIMEOUT;
         private int maxIdleConnections = MAX_IDLE_CONNECTIONS;
         private int maxOutageWaiters = Integer.MAX_VALUE;
-        private BooleanSupplier isLimitedThread = EVERY_THREAD;
+        private @Nullable BooleanSupplier isLimitedThread;
         private boolean crashDetection;
         private Duration stopTime = STOP_TIME;
         private boolean workOutlivesProcess;
@@ -529,11 +528,11 @@ public final class ClientSettings {
          * default there is no limit, because a queue consumer would then fail one message after another.
          */
         public Builder maxOutageWaiters(int number) {
-            return maxOutageWaiters(number, EVERY_THREAD);
+            return maxOutageWaiters(number, null);
         }
 
-        /** Sets a limit that turns away only the calls of some threads. */
-        Builder maxOutageWaiters(int number, BooleanSupplier appliesToCurrentThread) {
+        /** Sets a limit that turns away only the calls of some threads, or of all if the test is null. */
+        Builder maxOutageWaiters(int number, @Nullable BooleanSupplier appliesToCurrentThread) {
             maxOutageWaiters = number;
             isLimitedThread = appliesToCurrentThread;
             return this;

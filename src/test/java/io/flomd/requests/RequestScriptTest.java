@@ -48,7 +48,7 @@ class RequestScriptTest {
             network-interface discovery-attempts discovery-timeout discovery-ttl tcp-keepalive-time \
             tcp-keepalive-intvl tcp-keepalive-probes heartbeat reconnect-timeout tls-certificate tls-private-key \
             tls-ca-certificate tls-check-peer-id ignore-signal signal-list daemon-trace-file command-trace-file \
-            append-trace-file quiesce-exit immediate-exit unique-id debug-feature show json mine watch console release \
+            append-trace-file quiesce-exit immediate-exit unique-id debug-feature show json mine watch console release now \
             show-url help-all kill-mode tls-check-host-name token-file service-name""";
 
     /** Options of scheduled jobs, which only the command offers, so no other interface can disagree with it. */
@@ -67,11 +67,11 @@ class RequestScriptTest {
     private static final List<String> COMMAND_STEPS = List.of("extend", "release-key");
 
     /**
-     * HTTP parameters that are not request options: they identify the lease, the request or its resources, or are only
-     * informational.
+     * HTTP parameters that are not request options: they identify or describe the lease, the request or its resources,
+     * or are only informational.
      */
     private static final List<String> OTHER_PARAMETERS =
-            List.of("Flom-Lease", "number", "name", "traceparent", "kind", "owner");
+            List.of("Flom-Lease", "Flom-Stop-Time", "number", "name", "traceparent", "kind", "owner");
 
     private static final Party.Relatives RELATIVES =
             new Party.Relatives(List.of(new Result.Lock("alpha", 1, null)), "key", List.of(), List.of());

@@ -261,11 +261,13 @@ class AutoConfigurationTest {
 
     @Test
     void usesClientDefaultsUnlessCustomizerChangesThem() {
-        runner.run(context -> {
+        // Only the limit on waiting calls has a default of its own, which ServerOutageTest checks.
+        runner.withPropertyValues("flom.client.max-outage-waiters=7").run(context -> {
             ClientSettings given = context.getBean(FlomClient.class).settings();
             assertThat(given)
                     .isEqualTo(ClientSettings.builder(given.server())
                             .lease(Duration.ofSeconds(30))
+                            .maxOutageWaiters(7)
                             .build());
         });
         runner.withBean(FlomClientCustomizer.class, () -> settings -> settings.program("billing"))
