@@ -73,7 +73,7 @@ class AlertRulesIT {
                 if ("PrometheusRule".equals(object.get("kind"))) {
                     write(mode + ".yaml", Yamls.dump(object.get("spec")));
                     assertThat(promtool("check", "rules", "--lint-fatal", mode + ".yaml"))
-                            .contains("31 rules found");
+                            .contains("32 rules found");
                 }
             }
             assertThat(directory.resolve(mode + ".yaml")).exists();
