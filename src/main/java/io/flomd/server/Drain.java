@@ -94,7 +94,8 @@ public final class Drain implements SmartLifecycle {
     public void begin(String reason) {
         beginOnce(SHUTTING_DOWN + reason);
         if (isShuttingDown.compareAndSet(false, true)) {
-            CompletableFuture<Void> over = finished.copy();
+            // A server that replaces this one may not know the stopping locks.
+            CompletableFuture<Void> over = finished.thenCompose(done -> server.stopped());
             if (!timeout.isZero()) {
                 over.completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
             }

@@ -169,8 +169,6 @@ public final class Conversation {
             // Use a half-close, so that the client can still read its refusals.
             closeMode = CloseMode.HALF_CLOSE;
             requests.drain();
-        } else {
-            stopWaitingForFarewell();
         }
         proceed();
     }
@@ -406,7 +404,7 @@ public final class Conversation {
      * replaced by a full close. Otherwise the connection stays open while a revoked client stops.
      */
     private void closeLink() {
-        if (stopTime.awaitsFarewell() && !inputEnded && closeMode == CloseMode.CLOSE) {
+        if (stopTime.awaitsFarewell() && !inputEnded && closeMode != CloseMode.ABORT) {
             return;
         }
         link.close(inputEnded && closeMode == CloseMode.HALF_CLOSE ? CloseMode.CLOSE : closeMode);
