@@ -147,7 +147,7 @@ final class CommandTrace extends ServerContact {
     @Override
     public void onWaiting(LockRequest request, @Nullable String holder, int position) {
         String line = "flom: resource '" + request.resource() + "': waiting"
-                + (holder == null ? "" : " for " + EscapedText.of(holder))
+                + (holder == null ? "" : " for " + EscapedText.of(holder).replaceFirst(",$", ""))
                 + (position == 0 ? "" : ", number " + position + " in the queue");
         // Print on another thread, because the connection's reader thread must not block if stderr is a full pipe.
         output.startErr(line);

@@ -68,6 +68,9 @@ final class SessionCleanup {
     void close(Session session, Disconnect how) {
         SessionId id = session.id;
         boolean hasStopped = !session.stopTime.appliesAfter(how);
+        if (session.promise == null) {
+            session.stopTime = session.stopTime.withoutConnection();
+        }
         end(session, SessionEnd.CLOSED, null, null, hasStopped);
         if (hasStopped) {
             table.stopping.onStopped(id);

@@ -127,7 +127,7 @@ final class ServiceWithClients implements AutoCloseable {
 
     /** Gives a session ten minutes to stop, which is longer than any test takes. */
     void stateStopTime(LockSession session) {
-        service.getBean(LockEngine.class).stateStopTime(session.id(), StopTime.ofMillis(600_000, true));
+        service.getBean(LockEngine.class).stateStopTime(session.id(), StopTime.ofMillis(600_000, false));
     }
 
     /** Returns the value of a gauge without tags. */

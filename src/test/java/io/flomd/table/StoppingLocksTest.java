@@ -64,6 +64,18 @@ class StoppingLocksTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"true, 29, 29", "true, 31, 30", "false, 31, 31"})
+    void commandWhoseConnectionHasClosedGetsAtMost30Seconds(boolean outlivesProcess, int stated, int kept) {
+        Client holder = clients.connect(Wish.of("a"));
+        clients.apply(new LockCommand.StateStopTime(holder.id, 0, new StopTime(stated * SECOND, outlivesProcess)));
+        Client waiter = clients.connect(Wish.of("a"));
+
+        holder.close();
+
+        assertGrantedAfter(kept, waiter);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"a", "/t/a", "n[1]", "_S_x[1]", "r.g 2"})
     void stopTimeSurvivesRestoredSnapshot(String lock) {
         Client holder = stating(clients.connect(Wish.of(lock)));
@@ -262,7 +274,7 @@ class StoppingLocksTest {
     @ValueSource(longs = {3_602_000, 3_602_001, Long.MAX_VALUE})
     void stopTimeIsCutToItsLimit(long statedMillis) {
         Client holder = clients.connect(Wish.of("a"));
-        clients.apply(new LockCommand.StateStopTime(holder.id, 0, StopTime.ofMillis(statedMillis, true)));
+        clients.apply(new LockCommand.StateStopTime(holder.id, 0, StopTime.ofMillis(statedMillis, false)));
         Client waiter = clients.connect(Wish.of("a"));
 
         holder.close();

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * both. Not thread-safe.
  */
 public final class CommandSettings {
+    /** This leaves the watcher two seconds to notice the death of flom and to kill the command. */
+    private static final long WATCHER_LIMIT_MILLIS = 28_000;
+
     /** What happens to the command when its lock is lost. */
     enum OnLost {
         TERMINATE,
@@ -239,10 +242,10 @@ public final class CommandSettings {
 
     /**
      * Returns how the command is terminated if flom is killed. At least half of a lease is left then, because the next
-     * renewal is due after a third.
+     * renewal is due after a third. Without a lease, the server waits for at most 30 seconds (LK-394).
      */
     public Termination terminationByWatcher() {
-        long limitMillis = leaseMillis == 0 ? stopTime().toMillis() : leaseMillis / 2;
+        long limitMillis = leaseMillis == 0 ? WATCHER_LIMIT_MILLIS : leaseMillis / 2;
         return new Termination(killMode, (int) Math.min(killAfterMillis, limitMillis));
     }
 

@@ -11,6 +11,9 @@ public record StopTime(long micros, boolean outlivesProcess) {
     /** The longest stop time. Clients rely on it, so it is part of the protocol and has no setting. */
     public static final long MAX_MICROS = 3_602_000_000L;
 
+    /** Work that outlives its process is killed within the longest session timeout once its connection has closed. */
+    private static final long KILLED_WITHIN_MICROS = 30_000_000;
+
     public static final StopTime NONE = new StopTime(0, false);
 
     /** @throws IllegalArgumentException if the time is negative */
@@ -25,6 +28,11 @@ public record StopTime(long micros, boolean outlivesProcess) {
     /** Like the constructor, for a time that may be too long to count in microseconds. */
     public static StopTime ofMillis(long millis, boolean outlivesProcess) {
         return new StopTime(Math.min(millis, MAX_MICROS) * 1_000, outlivesProcess);
+    }
+
+    /** Returns what is left of this time without a connection, on which the client could end it early. */
+    public StopTime withoutConnection() {
+        return outlivesProcess ? new StopTime(Math.min(micros, KILLED_WITHIN_MICROS), true) : this;
     }
 
     /** Whether the client's work may still be running after its connection has ended in this way. */

@@ -42,7 +42,7 @@ class StoppingLockTest {
     }
 
     private void stateStopTime(SessionId session) {
-        api.server.engine.stateStopTime(session, StopTime.ofMillis(STOP_MILLIS, true));
+        api.server.engine.stateStopTime(session, StopTime.ofMillis(STOP_MILLIS, false));
     }
 
     private LockSession client(String process, LockMode mode, String... names) {

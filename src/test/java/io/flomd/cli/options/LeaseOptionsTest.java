@@ -42,6 +42,13 @@ class LeaseOptionsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"--kill-after=27s, 27000", "--kill-after=10m, 28000", "--kill-after=10m --lease=2m, 60000"})
+    void watcherKillsTheCommandBeforeTheServerStopsWaiting(String options, int millis) throws CommandFailure {
+        assertThat(read(options + " -- true").terminationByWatcher().killAfterMillis())
+                .isEqualTo(millis);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
