@@ -111,12 +111,13 @@ class StopTimeTest extends ClientFixture {
     void lockStaysWhenItsProxyDies() throws Exception {
         try (FlomClient client = new FlomClient(throughProxy().build())) {
             HeldLock lock = client.acquire(REQUEST);
-            waiter();
+            CompletableFuture<HeldLock> next = waiter();
 
             proxy.end();
 
             await().atMost(LIMIT).until(() -> !lock.isHeld() && stopping() == 1);
             assertThat(waiters()).isOne();
+            assertThat(next).isNotDone();
         }
     }
 

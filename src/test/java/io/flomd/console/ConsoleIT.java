@@ -84,7 +84,7 @@ class ConsoleIT extends ConsoleFixture {
         assertThat(page.locator("#outcome")).containsText(named);
         page.getByLabel("Reason").fill("it holds up the others");
         button(page, "Release lock").click();
-        assertThat(page.locator("#notice")).containsText(named);
+        assertThat(page.locator("#notice")).containsText("The lock passes on once the client has stopped");
         service().awaitLock(next);
         assertThat(holder.awaitEnd(Duration.ofSeconds(30))).isEqualTo(99);
         assertThat(page.locator("section[aria-label='Held by'] tbody td:first-child"))
