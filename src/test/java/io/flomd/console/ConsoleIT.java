@@ -83,8 +83,9 @@ class ConsoleIT extends ConsoleFixture {
         button(page, "Release the lock").click();
         assertThat(page.locator("#outcome")).containsText(named);
         page.getByLabel("Reason").fill("it holds up the others");
+        page.getByLabel("Do not wait for the client to stop").check();
         button(page, "Release lock").click();
-        assertThat(page.locator("#notice")).containsText("The lock passes on once the client has stopped");
+        assertThat(page.locator("#notice")).containsText(named);
         service().awaitLock(next);
         assertThat(holder.awaitEnd(Duration.ofSeconds(30))).isEqualTo(99);
         assertThat(page.locator("section[aria-label='Held by'] tbody td:first-child"))
