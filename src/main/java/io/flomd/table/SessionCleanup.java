@@ -69,7 +69,7 @@ final class SessionCleanup {
         SessionId id = session.id;
         boolean hasStopped = !session.stopTime.appliesAfter(how);
         if (session.promise == null) {
-            session.stopTime = session.stopTime.withoutConnection();
+            session.stopTime = session.stopTime.after(how);
         }
         end(session, SessionEnd.CLOSED, null, null, hasStopped);
         if (hasStopped) {

@@ -10,6 +10,7 @@ import io.flomd.server.ServerSettings;
 import io.flomd.server.TestServer;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.LockView;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +76,20 @@ class StopTimeRulesTest extends ServerUnderTest {
 
         await().until(() -> server.engine.query(LockTable::stoppingLocks) == 1);
         assertThat(peer(server).tryLock("job")).isEqualTo(BUSY);
+    }
+
+    @Test
+    void revokedCommandGetsItsWholeStopTimeForEachLock() {
+        TestServer server = ownServer(limits());
+        Peer holder = holder(server, false, "stop=600000 outlives=1");
+        assertThat(holder.tryLock("second")).isEqualTo(GRANTED);
+        revoke(server);
+        await().until(() -> server.engine.query(LockTable::stoppingLocks) == 2);
+
+        pass(server, 599_000_000);
+
+        assertThat(List.of(peer(server).tryLock("job"), peer(server).tryLock("second")))
+                .containsOnly(BUSY);
     }
 
     @Test

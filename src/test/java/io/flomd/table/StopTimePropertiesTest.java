@@ -130,7 +130,9 @@ class StopTimePropertiesTest {
         } else if (command instanceof LockCommand.RevokeSession revoked) {
             return revoked.session().equals(session) && revoked.immediately();
         } else if (command instanceof LockCommand.CloseSession closed) {
-            return closed.session().equals(session) && closed.how() != Disconnect.BROKEN;
+            return closed.session().equals(session)
+                    && closed.how() != Disconnect.BROKEN
+                    && closed.how() != Disconnect.REVOKED;
         }
         return (command instanceof LeaseCommand.End end && end.key().session().equals(session))
                 || (command instanceof LockCommand.EndStopTime farewell

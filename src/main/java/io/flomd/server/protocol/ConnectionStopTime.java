@@ -58,7 +58,7 @@ final class ConnectionStopTime {
 
     void closeSession(Disconnect how) {
         if (isStored) {
-            session.close(how);
+            session.close(knowsLoss && how == Disconnect.BROKEN ? Disconnect.REVOKED : how);
         } else {
             session.close();
         }

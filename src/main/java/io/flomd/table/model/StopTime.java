@@ -30,15 +30,17 @@ public record StopTime(long micros, boolean outlivesProcess) {
         return new StopTime(Math.min(millis, MAX_MICROS) * 1_000, outlivesProcess);
     }
 
-    /** Returns what is left of this time without a connection, on which the client could end it early. */
-    public StopTime withoutConnection() {
-        return outlivesProcess ? new StopTime(Math.min(micros, KILLED_WITHIN_MICROS), true) : this;
+    /** Returns the time that the client needs after its connection has ended in this way. */
+    public StopTime after(Disconnect how) {
+        return outlivesProcess && how != Disconnect.REVOKED
+                ? new StopTime(Math.min(micros, KILLED_WITHIN_MICROS), true)
+                : this;
     }
 
     /** Whether the client's work may still be running after its connection has ended in this way. */
     public boolean appliesAfter(Disconnect how) {
         return switch (how) {
-            case BROKEN -> true;
+            case BROKEN, REVOKED -> true;
             case PROCESS_ENDED -> outlivesProcess;
             case WORK_ENDED -> false;
         };
