@@ -9,7 +9,7 @@ enum Fault {
     /** Nothing fails. This is the control for a comparison with another build. */
     NONE(Target.CLIENT),
     CLIENT_KILLED(Target.CLIENT),
-    /** Only the process of {@code flom} is killed, so its watcher must stop the job. */
+    /** Only the JVM of {@code flom} is killed, so its watcher must stop the job. */
     FLOM_KILLED(Target.CLIENT),
     CLIENT_FROZEN(Target.CLIENT),
     CLIENT_UNPLUGGED(Target.CLIENT),
@@ -140,7 +140,7 @@ enum Fault {
                 site.holderHost.signalAll("STOP");
                 site.holderHost.signalAll("KILL");
             }
-            case FLOM_KILLED -> contests.forEach(contest -> contest.holder().kill());
+            case FLOM_KILLED -> contests.forEach(contest -> contest.holder().killJvm());
             case CLIENT_FROZEN -> site.holderHost.signalAll("STOP");
             case CLIENT_UNPLUGGED -> nodes.isolate(site.holderHost);
             case CLIENT_MUTED ->

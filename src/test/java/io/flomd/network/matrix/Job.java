@@ -106,6 +106,14 @@ final class Job {
         process.process().toHandle().destroyForcibly();
     }
 
+    /** Sends KILL to the JVM that the script flom has started. If the script died, that JVM would stop the job. */
+    void killJvm() {
+        process.process()
+                .descendants()
+                .filter(child -> child.info().command().orElse("").endsWith("/java"))
+                .forEach(ProcessHandle::destroyForcibly);
+    }
+
     long pid() {
         return process.process().pid();
     }
