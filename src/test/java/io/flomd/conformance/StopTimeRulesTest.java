@@ -68,7 +68,6 @@ class StopTimeRulesTest extends ServerUnderTest {
     }
 
     @Test
-    @Rule("LK-394")
     void keepsLockOfDirectConnectionThatIsReset() {
         TestServer server = ownServer(limits());
 
