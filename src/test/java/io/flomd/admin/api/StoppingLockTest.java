@@ -10,7 +10,6 @@ import io.flomd.resource.LockMode;
 import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.SessionId;
 import io.flomd.table.model.StopTime;
-import io.flomd.testing.MostlyWaits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Tests what operators see of a lock whose holder has time to stop, and how they revoke it. */
-@MostlyWaits
 @ExtendWith(OutputCaptureExtension.class)
 class StoppingLockTest {
     private static final long STOP_MILLIS = 600_000;
