@@ -289,7 +289,8 @@ final class ClientSimulation implements LogWitness {
             for (LockView.Holder holder : resource.holders()) {
                 if (holder.token() != hold.token || holder.session().isKept()) {
                     continue;
-                } else if (endsSession) {
+                }
+                if (endsSession) {
                     node.engine().revoke(holder.session(), reason);
                 } else {
                     node.engine().revoke(holder.session(), holder.name(), holder.request(), reason);
