@@ -40,7 +40,8 @@ public final class StopTraces {
     /** Gives a disconnect a random cause, and makes some revocations immediate. */
     public static LockCommand varied(LockCommand step, Random random) {
         if (step instanceof LockCommand.CloseSession of) {
-            Disconnect how = Disconnect.values()[random.nextInt(Disconnect.values().length)];
+            List<Disconnect> causes = List.of(Disconnect.values());
+            Disconnect how = causes.get(random.nextInt(causes.size()));
             return new LockCommand.CloseSession(of.session(), of.number(), of.nowMicros(), how);
         } else if (step instanceof LockCommand.RevokeSession of) {
             return new LockCommand.RevokeSession(of.session(), of.nowMicros(), of.reason(), random.nextInt(4) == 0);
