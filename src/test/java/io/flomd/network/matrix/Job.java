@@ -32,6 +32,7 @@ final class Job {
     private final Path file;
     private final String[] command;
     private RunningProcess process;
+    private ProcessHandle jvm;
     private CompletableFuture<Long> exitMillis = new CompletableFuture<>();
     private long launchedMillis;
     private int earlierAttempts;
@@ -106,12 +107,18 @@ final class Job {
         process.process().toHandle().destroyForcibly();
     }
 
-    /** Sends KILL to the JVM that the script flom has started. If the script died, that JVM would stop the job. */
-    void killJvm() {
-        process.process()
+    /** Looks up the JVM that the script flom has started. On a busy machine, that is too slow for a timed fault. */
+    void findJvm() {
+        jvm = process.process()
                 .descendants()
                 .filter(child -> child.info().command().orElse("").endsWith("/java"))
-                .forEach(ProcessHandle::destroyForcibly);
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Sends KILL to the JVM that {@link #findJvm} has found. If the script died, that JVM would stop the job. */
+    void killJvm() {
+        jvm.destroyForcibly();
     }
 
     long pid() {

@@ -114,6 +114,8 @@ final class Trial {
         site.markTerm();
         if (fault == Fault.CLIENT_KILLED) {
             awaitGapBetweenHeartbeats();
+        } else if (fault == Fault.FLOM_KILLED) {
+            contests.forEach(contest -> contest.holder().findJvm());
         }
         lineups.forEach(Lineup::requireIntact);
         lineups.forEach(Lineup::beforeFault);
