@@ -118,6 +118,9 @@ final class PlainProcess implements PlayedConnectionSession.Caller {
                 require(
                         host.mayLoseConnections || work.hold.isRevoked(),
                         work.name + " was lost after harmless faults: " + loss);
+                require(
+                        work.hold.isRevoked() || nanosToStop <= 29_000 * SECOND,
+                        work.name + " may go on for " + nanosToStop + " ns");
                 host.after(
                         work.hold.onLost(scheduler.nowMicros(), nanosToStop, random),
                         () -> end(work, outcomeOfLoss(work)));
