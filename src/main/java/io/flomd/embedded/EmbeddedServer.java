@@ -10,10 +10,13 @@ import io.flomd.engine.ZoneTables;
 import io.flomd.server.BlockingSocketServer;
 import io.flomd.table.LockTable;
 import io.flomd.table.model.Deadlock;
+import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +63,14 @@ public final class EmbeddedServer implements AutoCloseable {
 
     public int port() {
         return server.port();
+    }
+
+    List<JobHistory> jobs() {
+        return engine.query(table -> table.jobs().list(EngineClock.WALL.wallMillis()));
+    }
+
+    void forget(List<JobHistory> jobs) {
+        jobs.forEach(job -> engine.submit(now -> new LockCommand.ForgetJob(job.name(), now)));
     }
 
     @Override

@@ -9,12 +9,16 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import org.springframework.test.context.event.BeforeTestMethodEvent;
 
 /**
  * Starts a lock service for each application context of a test, so that tests do not share locks.
@@ -69,6 +73,21 @@ public class EmbeddedServerAutoConfiguration {
                 binder.bind("flom.test.lease.min-ttl", Duration.class).orElse(EmbeddedServer.DEFAULT_MIN_TTL),
                 binder.bind("flom.test.lease.max-ttl", Duration.class).orElse(EmbeddedServer.DEFAULT_MAX_TTL),
                 binder.bind("flom.test.lease.max-hold", Duration.class).orElse(EmbeddedServer.DEFAULT_MAX_HOLD)));
+    }
+
+    @Bean
+    FlomTestJobs flomTestJobs(ServerCloser closer) {
+        return new FlomTestJobs(closer::server);
+    }
+
+    /** Tests share a cached context, so one test's run would otherwise make the next test skip the job. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(BeforeTestMethodEvent.class)
+    static class JobsOfEachTest {
+        @Bean
+        ApplicationListener<BeforeTestMethodEvent> flomTestJobReset(FlomTestJobs jobs) {
+            return event -> jobs.forgetAll();
+        }
     }
 
     @Bean

@@ -33,6 +33,12 @@ final class ServerCloser implements BeanFactoryPostProcessor, BeanNameAware, Dis
         return started;
     }
 
+    /** Returns null if the server has not started. */
+    @Nullable
+    EmbeddedServer server() {
+        return server;
+    }
+
     @Override
     public void destroy() {
         EmbeddedServer started = server;

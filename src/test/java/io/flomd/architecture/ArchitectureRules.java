@@ -83,7 +83,7 @@ public final class ArchitectureRules {
             Map.entry("signal", Set.of()),
             Map.entry("socket", Set.of()),
             Map.entry("spring", Set.of("client", "resource", "tls", "wire")),
-            Map.entry("embedded", Set.of("client", "engine", "server", "spring", "table")),
+            Map.entry("embedded", Set.of("client", "engine", "resource", "server", "spring", "table")),
             Map.entry(
                     "cli",
                     Set.of(
