@@ -58,6 +58,7 @@ public final class ClientSettings {
     private final Duration reconnectTimeout;
     private final Duration heartbeat;
     private final @Nullable Duration lease;
+    private final boolean isLeaseStated;
     private final @Nullable String process;
     private final @Nullable String task;
     private final Duration tryTimeout;
@@ -87,6 +88,7 @@ public final class ClientSettings {
         reconnectTimeout = builder.reconnectTimeout;
         heartbeat = builder.heartbeat;
         lease = builder.lease;
+        isLeaseStated = builder.isLeaseStated;
         process = builder.program == null ? null : ClientProcess.running(builder.program);
         task = builder.task;
         tryTimeout = builder.tryTimeout;
@@ -229,6 +231,11 @@ public final class ClientSettings {
         return lease;
     }
 
+    /** Whether the application has chosen the {@link #lease}, which then applies to its scheduled jobs too. */
+    boolean isLeaseStated() {
+        return isLeaseStated;
+    }
+
     /**
      * Returns the description that flomd shows to other clients, such as {@code anna@web1 backup.sh[4711]}, or null if
      * none is sent.
@@ -317,6 +324,7 @@ public final class ClientSettings {
         values.put("reconnectTimeout", reconnectTimeout);
         values.put("heartbeat", heartbeat);
         values.put("lease", lease);
+        values.put("isLeaseStated", isLeaseStated);
         values.put("process", process);
         values.put("task", task);
         values.put("tryTimeout", tryTimeout);
@@ -393,6 +401,7 @@ public final class ClientSettings {
         private Duration heartbeat = HEARTBEAT;
         private Duration tryTimeout = TRY_TIMEOUT;
         private @Nullable Duration lease;
+        private boolean isLeaseStated;
         private @Nullable String task;
         private @Nullable String program = ClientProcess.programOf(System.getProperty("sun.java.command"));
 
@@ -515,10 +524,18 @@ public final class ClientSettings {
          * its lease expires, unless {@link #crashDetection} is on.
          *
          * <p>The original FLoM daemon has no leases, so with that server {@link FlomClient#acquire} fails. The default
-         * is null, which means no lease.
+         * is null, which means no lease, except for {@linkplain FlomClient#runOnce scheduled jobs}.
          */
         public Builder lease(@Nullable Duration time) {
             lease = time;
+            isLeaseStated = time != null;
+            return this;
+        }
+
+        /** Sets a lease that a framework has chosen, and that therefore does not apply to scheduled jobs. */
+        Builder defaultLease(Duration time) {
+            lease = time;
+            isLeaseStated = false;
             return this;
         }
 

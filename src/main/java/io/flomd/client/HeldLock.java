@@ -2,6 +2,8 @@ package io.flomd.client;
 
 import io.flomd.client.connection.LockHandle;
 import io.flomd.client.failover.ThreadTask;
+import io.flomd.client.lease.LeaseDriver;
+import io.flomd.client.lease.LeaseLockHandle;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.text.EscapedText;
@@ -493,6 +495,15 @@ public final class HeldLock implements AutoCloseable {
 
     private boolean isRelatedTo(ResourceName other) {
         return resource().isSameOrBelow(other) || other.isSameOrBelow(resource());
+    }
+
+    /** Returns null if the lock belongs to a connection. */
+    @Nullable
+    LeaseDriver lease() {
+        if (handle instanceof SeveralLocks several) {
+            return several.locks().get(0).lease();
+        }
+        return handle instanceof LeaseLockHandle own ? own.driver : null;
     }
 
     /** Detaches the lock from this client without releasing it at the server, for {@link FlomClient#leave}. */

@@ -47,6 +47,10 @@ public final class Internals {
         return request.deadlineNanos(startNanos);
     }
 
+    public static boolean isHoldExact(LockRequest request) {
+        return request.isHoldExact();
+    }
+
     public static boolean isCompound(LockRequest request) {
         return request.isCompound();
     }

@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +41,12 @@ public final class JobCall {
     /** The exit status that is recorded for work that has thrown an exception. */
     public static final int THROWN = 1;
 
+    /** The lease of a job whose caller states none. It outlasts a crash and prompt restart of the server. */
+    public static final Duration DEFAULT_LEASE = Duration.ofMinutes(2);
+
+    /** How long a due run of a framework waits for a busy lock if the application states no time. */
+    public static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
+
     /** How often a caller that waits between attempts renews its host's place, and looks for a success. */
     private static final long RETRY_CHECK_MILLIS = 10_000;
 
@@ -49,6 +55,13 @@ public final class JobCall {
 
     private static final long LATE_REPORT_CHECK_MILLIS = 500;
     private static final long FIRST_ATTEMPT_CHECK_MILLIS = 100;
+    private static final long LAST_ATTEMPT_CHECK_MILLIS = 1_000;
+
+    /** The time during which a thread's requests belong to the lease of its job. */
+    public interface Scope extends AutoCloseable {
+        @Override
+        void close();
+    }
 
     private final FlomClient client;
     private final LeaseDriver lease;
@@ -56,8 +69,7 @@ public final class JobCall {
     private final Consumer<FlomException> onOutage;
     private final JobCaller caller;
     private final Supplier<JobMessage> newCaller;
-    private final long startNanos = System.nanoTime();
-    private final long waitMillis;
+    private final JobWait wait;
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /** Identifies the run and the caller. The server allows each caller one attempt. */
@@ -75,6 +87,7 @@ public final class JobCall {
     /** Until this time of the call, an earlier run may only seem to be going, because its report is late. */
     private long lateReportUntilMillis;
 
+    private boolean skipsRunUnderWay;
     private boolean hasStartedOver;
     private JobVerdict verdict = JobVerdict.DUE;
     private long retryInMillis;
@@ -84,8 +97,7 @@ public final class JobCall {
      * Begins a call, which fixes its period.
      *
      * @param onOutage is called after each failed attempt to reach a server
-     * @throws IllegalArgumentException if the client has no lease, or the request is not {@linkplain #requireSuitable
-     *     suitable}
+     * @throws IllegalArgumentException if the request is not {@linkplain #requireSuitable suitable}
      */
     public JobCall(FlomClient client, LockRequest request, OncePer once, Consumer<FlomException> onOutage) {
         this(client, request, once, onOutage, JobCaller.LIBRARY);
@@ -100,25 +112,41 @@ public final class JobCall {
             JobCaller caller) {
         OncePer once = caller.zone() == null ? schedule : schedule.withOffsets(caller.zone());
         requireSuitable(request);
-        if (client.lease == null) {
-            throw new IllegalArgumentException(
-                    "a job that runs " + once + " requires a client with a lease (ClientSettings.Builder.lease)");
-        }
         long nowMillis = client.wallMillis.getAsLong();
         this.client = client;
-        this.lease = client.lease;
+        this.lease = leaseOf(client, request);
         this.secret = lease.newSecret();
         this.request = request;
-        this.onOutage = onOutage.andThen(outage -> allowForLateReport());
+        this.onOutage = onOutage.andThen(outage -> noteOutage());
         this.newCaller =
                 () -> once.firstMessage(request.resource(), UUID.randomUUID().getLeastSignificantBits(), nowMillis);
         this.first = newCaller.get();
         this.caller = caller;
         this.details = once.details(caller.program(), nowMillis);
-        this.waitMillis = Math.min(
-                caller.isLibrary() ? once.libraryWaitMillis(nowMillis) : once.waitMillis(nowMillis),
-                request.mayWait() && !request.waitsForever() ? request.waitLimitMillis() : Long.MAX_VALUE);
+        this.wait = new JobWait(
+                caller.isLibrary() ? once.libraryWaitMillis(nowMillis) : once.waitMillis(nowMillis), request);
         addWarning(once.advice(nowMillis));
+    }
+
+    /** A thread that already holds the job's name may reuse that lock, and only its lease can begin an attempt. */
+    private static LeaseDriver leaseOf(FlomClient client, LockRequest request) {
+        for (ThreadHold hold : ThreadHold.recordOf(client).overlapping(request.resource())) {
+            LeaseDriver ofHold = hold.covers(request) ? hold.held().lease() : null;
+            if (ofHold != null) {
+                return ofHold;
+            }
+        }
+        return client.leases.ofJobs();
+    }
+
+    /** Gives the locks that the current thread takes the job's lease, until the result is closed. */
+    public Scope enter() {
+        return client.leases.use(lease);
+    }
+
+    /** Makes the call skip a run that is under way, or that begins during its wait, instead of awaiting the outcome. */
+    public void skipRunUnderWay() {
+        skipsRunUnderWay = true;
     }
 
     /** Throws an {@link IllegalArgumentException} if the request cannot guard a scheduled job. */
@@ -136,7 +164,9 @@ public final class JobCall {
 
     /** Implements {@link FlomClient#runOnce}. */
     <E extends Exception> boolean run(ScheduledWork<E> work) throws E, InterruptedException {
-        try (HeldLock lock = acquire()) {
+        Scope scope = enter();
+        try (scope;
+                HeldLock lock = acquire()) {
             if (lock == null) {
                 warnings.forEach(OutageLog::warn);
                 return false;
@@ -162,49 +192,67 @@ public final class JobCall {
 
     /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
     public @Nullable HeldLock acquire() throws InterruptedException {
-        HeldLock lock = attempt();
-        while (lock == null && verdict != JobVerdict.SUCCEEDED) {
-            if (verdict == JobVerdict.FAILED) {
-                awaitRetry();
+        JobLock.Plain lock = new JobLock.Plain(client);
+        return begin(lock) ? lock.held() : null;
+    }
+
+    /**
+     * Acquires the lock and begins an attempt. Returns false, without the lock, if the call must be skipped.
+     *
+     * @throws JobFailedException if this caller cannot make the run succeed
+     */
+    public boolean begin(JobLock lock) throws InterruptedException {
+        Scope scope = enter();
+        try (scope) {
+            while (!attempt(lock)) {
+                if (verdict == JobVerdict.FAILED) {
+                    awaitRetry();
+                } else if (isSettled(verdict)) {
+                    return false;
+                }
             }
-            lock = attempt();
+            return true;
         }
-        return lock;
     }
 
     /** Waits without the locks, because other jobs may need them and a hold time would run out. */
     private void awaitRetry() throws InterruptedException {
         caller.onRetryWait().accept(describeRetry());
-        while (ask(Step.WAIT, leftMillis()) == JobVerdict.FAILED) {
+        while (announceWait() == JobVerdict.FAILED) {
             client.calls.pause(Math.min(retryInMillis, RETRY_CHECK_MILLIS));
-            serverWait(leftMillis()).connect(client);
+            serverWait().connect(client);
         }
     }
 
-    /** Returns null if the run has succeeded or may not be repeated yet, or if the lock must be acquired again. */
-    private @Nullable HeldLock attempt() throws InterruptedException {
-        HeldLock lock = isDue() ? lock() : null;
+    /** Returns false if the run is {@linkplain #isSettled settled}, or if the lock must be acquired again. */
+    private boolean attempt(JobLock lock) throws InterruptedException {
+        if (!isDue() || !take(lock)) {
+            return false;
+        }
         boolean hasBegun = false;
         try {
-            hasBegun = lock != null && beginUnder(lock);
+            hasBegun = beginUnder(lock);
         } finally {
-            if (lock != null && !hasBegun) {
+            if (!hasBegun) {
                 releaseUnused(lock);
             }
         }
-        return hasBegun ? lock : null;
+        return hasBegun;
     }
 
-    private boolean beginUnder(HeldLock lock) throws InterruptedException {
-        if (tryBegin()) {
-            if (lock.loss() == null) {
-                return true;
-            }
-            cancel();
-            if (!startOver()) {
+    private boolean beginUnder(JobLock lock) throws InterruptedException {
+        // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
+        if (ask(Step.BEGIN, Long.MAX_VALUE) == JobVerdict.STARTED) {
+            try {
                 lock.requireHeld();
+                return true;
+            } catch (LockLostException lost) {
+                cancel();
+                if (!startOver()) {
+                    throw lost;
+                }
             }
-        } else if (!hasOutcome(verdict) && !startOver()) {
+        } else if (!isSettled(verdict) && !startOver()) {
             throw whyNotBegun();
         }
         return false;
@@ -215,7 +263,7 @@ public final class JobCall {
      * after a second loss, whose cause may be permanent.
      */
     private boolean startOver() {
-        if (hasStartedOver || elapsedMillis() >= waitMillis) {
+        if (hasStartedOver || wait.isOver()) {
             return false;
         }
         hasStartedOver = true;
@@ -223,7 +271,7 @@ public final class JobCall {
         return true;
     }
 
-    private static void releaseUnused(HeldLock lock) {
+    private static void releaseUnused(JobLock lock) {
         try {
             lock.release();
         } catch (LockLostException harmless) {
@@ -231,54 +279,89 @@ public final class JobCall {
         }
     }
 
-    private @Nullable HeldLock lock() throws InterruptedException {
+    /** Returns false if the caller must ask again whether the run is due. */
+    private boolean take(JobLock lock) throws InterruptedException {
         try {
-            return serverWait(leftMillis()).acquire(client, request.notWaiting(), true);
+            lock.acquire(request.notWaiting(), serverWait());
+            return true;
         } catch (LockNotAcquiredException busy) {
             if (busy.reason() != LockNotAcquiredException.Reason.BUSY || !request.mayWait()) {
-                requireOutcome(busy);
-                return null;
+                requireSettled(busy);
+                return false;
             }
         }
-        if (hasOutcome(ask(Step.WAIT, leftMillis()))) {
-            return null;
-        }
+        return !isSettled(announceWait()) && queueFor(lock);
+    }
+
+    private boolean queueFor(JobLock lock) throws InterruptedException {
+        RunWatch watch = new RunWatch();
         try {
-            return serverWait(leftMillis())
-                    .acquire(
-                            client,
-                            waitMillis == Long.MAX_VALUE
-                                    ? request
-                                    : request.waitingAtMost(Duration.ofMillis(leftMillis())),
-                            true);
-        } catch (LockNotAcquiredException late) {
-            requireOutcome(late);
-            return null;
+            lock.acquire(
+                    wait.isLimited() ? request.waitingAtMost(Duration.ofMillis(wait.forLockMillis())) : request,
+                    skipsRunUnderWay ? new ServerWait(serverWait().rule.watchedBy(watch)) : serverWait());
+            return true;
+        } catch (FlomException refusal) {
+            if (wait.isOver() && !wait.isPeriodOver() && client.calls.failover.outage() != null) {
+                noteOutage();
+            } else if (!watch.hasLeft) {
+                requireSettled(refusal);
+            }
+            return false;
         }
     }
 
-    /** Throws the refusal, unless an attempt has ended meanwhile and somebody else holds the lock now. */
-    private void requireOutcome(LockNotAcquiredException refusal) throws InterruptedException {
-        if (!refusal.isConflict()) {
+    /** Throws the refusal, unless the run was settled meanwhile and somebody else holds the lock now. */
+    private void requireSettled(FlomException refusal) throws InterruptedException {
+        if (!(refusal instanceof LockNotAcquiredException busy && busy.isConflict())) {
             throw refusal;
         } else if (isDue()) {
-            throw refusal.adding("; " + state);
+            throw busy.adding("; " + state);
+        }
+    }
+
+    /** Takes this host's place among the waiters. An application's workers need none, because they cannot pile up. */
+    private JobVerdict announceWait() throws InterruptedException {
+        JobVerdict answer = ask(Step.WAIT, wait.forServerMillis());
+        return answer == JobVerdict.HOST_WAITS ? ask(Step.CHECK, wait.forServerMillis()) : answer;
+    }
+
+    /** Withdraws the waiting request as soon as another caller has begun an attempt. */
+    private final class RunWatch implements LongSupplier {
+        private long pauseMillis = FIRST_ATTEMPT_CHECK_MILLIS;
+        private long nextNanos = System.nanoTime() + Times.nanosOfMillis(pauseMillis);
+        private boolean hasLeft;
+
+        @Override
+        public long getAsLong() {
+            if (Times.hasPassed(nextNanos, System.nanoTime())) {
+                FlomMessage.LockAnswer answer = askThroughLease(Step.CHECK, 0);
+                hasLeft = answer != null && isSettled(verdictOf(answer));
+                if (hasLeft) {
+                    throw busy();
+                }
+                pauseMillis = Math.min(2 * pauseMillis, LAST_ATTEMPT_CHECK_MILLIS);
+                nextNanos = System.nanoTime() + Times.nanosOfMillis(pauseMillis);
+            }
+            return nextNanos;
         }
     }
 
     /**
-     * Returns false if the run has succeeded or may not be repeated yet, and otherwise true.
+     * Returns false if the run is {@linkplain #isSettled settled}.
      *
      * @throws JobFailedException if this caller cannot make it succeed
      */
-    public boolean isDue() throws InterruptedException {
+    private boolean isDue() throws InterruptedException {
         // Opening the lease first also rules out the original server, which would exit on a long message.
-        serverWait(leftMillis()).connect(client);
-        return !hasOutcome(ask(Step.CHECK, leftMillis()));
+        serverWait().connect(client);
+        return !isSettled(ask(Step.CHECK, wait.forServerMillis()));
     }
 
-    private static boolean hasOutcome(JobVerdict verdict) {
-        return verdict == JobVerdict.SUCCEEDED || verdict == JobVerdict.FAILED;
+    /** Whether the caller does not need the lock now: it skips the run, or may not repeat it yet. */
+    private boolean isSettled(@Nullable JobVerdict answer) {
+        return answer == JobVerdict.SUCCEEDED
+                || answer == JobVerdict.FAILED
+                || (answer == JobVerdict.RUNNING && skipsRunUnderWay);
     }
 
     /**
@@ -298,22 +381,6 @@ public final class JobCall {
             return false;
         }
         return verdict == JobVerdict.RUNNING || verdict == JobVerdict.SUCCEEDED;
-    }
-
-    /**
-     * Begins an attempt while the client holds the lock. Returns false if the run is no longer {@linkplain #isDue due}.
-     */
-    public boolean begin() throws InterruptedException {
-        boolean hasBegun = tryBegin();
-        if (!hasBegun && !hasOutcome(verdict)) {
-            throw whyNotBegun();
-        }
-        return hasBegun;
-    }
-
-    private boolean tryBegin() throws InterruptedException {
-        // Giving up at the end of the period could leave an attempt behind whose confirmation was merely lost.
-        return ask(Step.BEGIN, Long.MAX_VALUE) == JobVerdict.STARTED;
     }
 
     private FlomException whyNotBegun() {
@@ -385,11 +452,12 @@ public final class JobCall {
 
     private void report(Step step, int status) {
         try {
-            if (!reportThroughLease(step, status)) {
+            FlomMessage.LockAnswer answer = askThroughLease(step, status);
+            if (answer == null || read(answer) != JobVerdict.RECORDED) {
                 Duration time = Collections.max(List.of(
                         client.settings().reconnectTimeout(),
                         client.settings().nodeTimeout(),
-                        client.leaseLeft().orElse(Duration.ZERO)));
+                        Objects.requireNonNullElse(lease.left(), Duration.ZERO)));
                 read(send(
                         step,
                         status,
@@ -408,17 +476,19 @@ public final class JobCall {
         }
     }
 
-    /** Tries the lease's own connection, because a server that is draining or full accepts no new one. */
-    private boolean reportThroughLease(Step step, int status) {
+    /**
+     * Uses the lease's own connection, because a server that is draining or full accepts no new one. Returns null if it
+     * gives no answer.
+     */
+    private FlomMessage.@Nullable LockAnswer askThroughLease(Step step, int status) {
         Connection connection = lease.connection();
         if (connection == null || !secret.equals(lease.secret())) {
-            return false;
+            return null;
         }
-        ConnectionRequest pending = connection.query(
-                LeaseRpc.aboutJob(client.settings(), secret, first.next(step, elapsedMillis(), status)), null);
+        ConnectionRequest pending =
+                connection.query(LeaseRpc.aboutJob(client.settings(), secret, message(step, status)), null);
         pending.awaitAnswer(client.settings().nodeTimeout());
-        FlomMessage.LockAnswer answer = pending.answer();
-        return answer != null && read(answer) == JobVerdict.RECORDED;
+        return pending.answer();
     }
 
     /** Lets a current or later report fail if it finds no server within a few seconds. Any thread may call this. */
@@ -437,11 +507,11 @@ public final class JobCall {
         long start = elapsedMillis();
         FlomMessage.LockAnswer answer = question(step, limitMillis);
         for (long pause = pauseAfter(answer);
-                pause > 0 && pause < limitMillis - (elapsedMillis() - start);
+                pause > 0 && pause < Math.min(wait.forLockMillis(), limitMillis - (elapsedMillis() - start));
                 pause = pauseAfter(answer)) {
             client.calls.pause(pause);
-            serverWait(leftMillis()).connect(client);
-            answer = question(step, leftMillis());
+            serverWait().connect(client);
+            answer = question(step, wait.forServerMillis());
         }
         return read(answer);
     }
@@ -454,12 +524,18 @@ public final class JobCall {
         LeaseReplyAttributes reply = answer.lease();
         boolean isOverrun = verdictOf(answer) == JobVerdict.OVERRUN;
         // Calls with different run IDs would wait side by side, and then run in a random order.
-        boolean mayAskAgain = (isOverrun && !first.run().isNamed()) || verdictOf(answer) == JobVerdict.HOST_WAITS;
+        boolean mayAskAgain = (isOverrun && !first.run().isNamed())
+                || (verdictOf(answer) == JobVerdict.HOST_WAITS && !caller.isLibrary());
         if (mayAskAgain && reply != null && reply.leftMillis() > 0 && request.mayWait()) {
             allowForLateReport();
             return reply.leftMillis();
         }
         return isOverrun && elapsedMillis() < lateReportUntilMillis ? LATE_REPORT_CHECK_MILLIS : 0;
+    }
+
+    private void noteOutage() {
+        wait.onOutage();
+        allowForLateReport();
     }
 
     private void allowForLateReport() {
@@ -469,11 +545,12 @@ public final class JobCall {
     private FlomMessage.LockAnswer question(Step step, long limitMillis) throws InterruptedException {
         secret = Objects.requireNonNullElse(lease.secret(), secret);
         // The server may have stored a beginning whose confirmation is missing.
-        WaitRule wait =
+        WaitRule rule =
                 step == Step.BEGIN ? serverWait(limitMillis).rule.finishingWork() : serverWait(limitMillis).rule;
         FlomMessage.LockAnswer answer =
-                send(step, 0, Call.begin(client.settings(), true).waiting(wait));
-        if (step == Step.CHECK && verdictOf(answer) == JobVerdict.REFUSED && acceptsPlainCheck(wait)) {
+                send(step, 0, Call.begin(client.settings(), true).waiting(rule));
+        wait.onAnswer();
+        if (step == Step.CHECK && verdictOf(answer) == JobVerdict.REFUSED && acceptsPlainCheck(rule)) {
             throw serverTooOld();
         }
         return answer;
@@ -483,9 +560,9 @@ public final class JobCall {
      * Finds out whether only the details were refused. A server below table level 7 refuses them with the same verdict
      * that it has for an access rule or a wrong clock.
      */
-    private boolean acceptsPlainCheck(WaitRule wait) throws InterruptedException {
+    private boolean acceptsPlainCheck(WaitRule rule) throws InterruptedException {
         FlomMessage.LockAnswer answer = client.calls.ask(
-                Call.begin(client.settings(), true).waiting(wait),
+                Call.begin(client.settings(), true).waiting(rule),
                 server -> server.tellJob(secret, first.next(Step.CHECK, elapsedMillis(), 0)));
         return verdictOf(answer) != JobVerdict.REFUSED;
     }
@@ -498,9 +575,12 @@ public final class JobCall {
     }
 
     private FlomMessage.LockAnswer send(Step step, int status, Call call) throws InterruptedException {
+        return client.calls.ask(call, server -> server.tellJob(secret, message(step, status)));
+    }
+
+    private JobMessage message(Step step, int status) {
         // The time continues from the start of the call, so that the server checks the clock that chose the period.
-        return client.calls.ask(
-                call, server -> server.tellJob(secret, first.with(details).next(step, elapsedMillis(), status)));
+        return first.with(details).next(step, elapsedMillis(), status);
     }
 
     private static @Nullable JobVerdict verdictOf(FlomMessage.LockAnswer answer) {
@@ -533,7 +613,12 @@ public final class JobCall {
             }
             case OVERRUN ->
                 throw new JobFailedException(describe() + ", so the run for " + first.run() + " cannot start");
-            case HOST_WAITS -> throw busy();
+            case HOST_WAITS -> {
+                if (!caller.isLibrary()) {
+                    throw busy();
+                }
+                yield verdict;
+            }
             case AT_LIMIT, REFUSED ->
                 throw new FlomException(ReturnCode.INVALID_OPTION, subject() + "the server refuses the job: " + state);
         };
@@ -543,7 +628,7 @@ public final class JobCall {
         if (retryInMillis <= 0) {
             throw new JobFailedException(describe()
                     + (first.retries() == 0 ? "; it is not repeated without retries" : "; no retry is left"));
-        } else if (!request.mayWait() || retryInMillis >= leftMillis()) {
+        } else if (!request.mayWait() || retryInMillis >= wait.forLockMillis()) {
             throw new JobFailedException(describeRetry() + ", which is longer than this call may wait");
         }
     }
@@ -559,17 +644,17 @@ public final class JobCall {
         }
     }
 
+    private ServerWait serverWait() {
+        return serverWait(wait.forServerMillis());
+    }
+
     /** Even a caller that does not queue waits for a server, because otherwise a restart would skip the period. */
     private ServerWait serverWait(long limitMillis) {
         return ServerWait.within(client.settings(), ServerWait.Scope.ANY_SERVER, limitMillis, 0, 0, onOutage);
     }
 
-    private long leftMillis() {
-        return Math.max(1, waitMillis - elapsedMillis());
-    }
-
     private long elapsedMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return wait.elapsedMillis();
     }
 
     private String stateWithHolder() {

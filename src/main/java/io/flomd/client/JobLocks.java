@@ -5,6 +5,7 @@ import io.flomd.client.transport.Times;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operations for a framework that runs jobs in the client's process, and therefore knows when they end.
@@ -18,10 +19,27 @@ public final class JobLocks {
      * Like {@link FlomClient#acquire}, but a request of any size may have a hold time, a keep time or a group. The
      * client itself ends the hold time of a large request, so the locks must not {@linkplain FlomClient#leave outlive}
      * it.
+     *
+     * @param wait null if the client's settings say how long to wait for a server
      */
-    public static HeldLock acquire(FlomClient client, LockRequest request) throws InterruptedException {
+    public static HeldLock acquire(FlomClient client, LockRequest request, @Nullable ServerWait wait)
+            throws InterruptedException {
         FlomClient.requireNoInterrupt(request);
-        return client.router.acquireForJob(request, Call.begin(client.settings(), true));
+        Call call = Call.begin(client.settings(), true);
+        return client.router.acquireForJob(request, wait == null ? call : call.waiting(wait.rule));
+    }
+
+    /**
+     * Like {@link LockRequest#holdFor}, but the server adds no margin. This is for a caller that has added its own, or
+     * whose interface promises that the lock is free after exactly this time.
+     */
+    public static LockRequest holdExactly(LockRequest request, Duration time) {
+        return request.holdFor(time, true);
+    }
+
+    /** Like {@link ClientSettings.Builder#lease}, but scheduled jobs keep their own default. */
+    public static void setDefaultLease(ClientSettings.Builder settings, Duration time) {
+        settings.defaultLease(time);
     }
 
     /**

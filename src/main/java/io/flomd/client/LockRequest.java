@@ -139,7 +139,7 @@ public final class LockRequest {
     }
 
     private LockRequest waiting(long limitMillis) {
-        return with(new RequestTerms(limitMillis, holdMillis(), keepMillis(), isOwnedByThread()));
+        return with(new RequestTerms(limitMillis, holdMillis(), keepMillis(), isOwnedByThread(), isHoldExact()));
     }
 
     /**
@@ -167,15 +167,24 @@ public final class LockRequest {
     }
 
     /**
-     * Returns a copy with a maximum hold time, which guards against a job that hangs. The lock expires this long after
-     * it is granted, unless it is {@linkplain HeldLock#extend extended}. The client needs a
+     * Returns a copy with a maximum hold time, which guards against a job that hangs. The lock is lost this long after
+     * it is granted, unless it is {@linkplain HeldLock#extend extended}. So that the work can stop, other clients wait
+     * for its release, but at most for a fifth of this time or of the lease, whichever is shorter. The client needs a
      * {@linkplain ClientSettings.Builder#lease lease}.
      *
      * @throws IllegalArgumentException if the time is less than a millisecond
      */
     public LockRequest holdFor(Duration time) {
+        return holdFor(time, false);
+    }
+
+    LockRequest holdFor(Duration time, boolean isExact) {
         long newHoldMillis = Times.atLeastOneMilli("hold time", time);
-        return with(new RequestTerms(waitLimitMillis(), newHoldMillis, keepMillis(), isOwnedByThread()));
+        return with(new RequestTerms(waitLimitMillis(), newHoldMillis, keepMillis(), isOwnedByThread(), isExact));
+    }
+
+    boolean isHoldExact() {
+        return terms.isHoldExact();
     }
 
     /**
@@ -188,7 +197,8 @@ public final class LockRequest {
      * @throws IllegalArgumentException if the time is less than a millisecond
      */
     public LockRequest keepFor(Duration time) {
-        return with(new RequestTerms(waitLimitMillis(), holdMillis(), millisToKeep(time), isOwnedByThread()));
+        return with(new RequestTerms(
+                waitLimitMillis(), holdMillis(), millisToKeep(time), isOwnedByThread(), isHoldExact()));
     }
 
     /**
@@ -197,7 +207,7 @@ public final class LockRequest {
      * waits form a cycle, the most recent request fails with a {@link DeadlockException}.
      */
     public LockRequest ownedByThread() {
-        return with(new RequestTerms(waitLimitMillis(), holdMillis(), keepMillis(), true));
+        return with(new RequestTerms(waitLimitMillis(), holdMillis(), keepMillis(), true, isHoldExact()));
     }
 
     /**
@@ -454,7 +464,7 @@ public final class LockRequest {
         if (others.isEmpty()) {
             return List.of(this);
         }
-        RequestTerms ofOthers = new RequestTerms(waitLimitMillis(), 0, 0, isOwnedByThread());
+        RequestTerms ofOthers = new RequestTerms(waitLimitMillis(), 0, 0, isOwnedByThread(), false);
         List<LockRequest> parts = new ArrayList<>();
         for (RequestedLock one : sortedLocks()) {
             parts.add(new LockRequest(one, parts.size() == others.size() ? terms : ofOthers, options, List.of()));
@@ -504,7 +514,7 @@ public final class LockRequest {
     }
 
     LockRequest withoutKeepTime() {
-        return with(new RequestTerms(waitLimitMillis(), holdMillis(), 0, isOwnedByThread()));
+        return with(new RequestTerms(waitLimitMillis(), holdMillis(), 0, isOwnedByThread(), isHoldExact()));
     }
 
     /** Returns a copy without priority and group, which only matter to a request that waits. */

@@ -20,25 +20,13 @@ final class RequestRouter {
     private final FlomClient client;
     private final ClientObserver observer;
     private final LockAcquirer acquirer;
-    private final @Nullable LeaseDriver lease;
     private final HeldLocks held;
     private final OutageLimit limit;
 
-    /**
-     * Creates the router of a client.
-     *
-     * @param lease null if the client has no lease
-     */
-    RequestRouter(
-            FlomClient client,
-            ClientObserver observer,
-            LockAcquirer acquirer,
-            @Nullable LeaseDriver lease,
-            HeldLocks held) {
+    RequestRouter(FlomClient client, ClientObserver observer, LockAcquirer acquirer, HeldLocks held) {
         this.client = client;
         this.observer = observer;
         this.acquirer = acquirer;
-        this.lease = lease;
         this.held = held;
         this.limit = client.calls.outageLimit;
     }
@@ -50,6 +38,7 @@ final class RequestRouter {
                     + "': a lock that is acquired asynchronously cannot be owned by a thread");
         }
         Call call = Call.begin(client.settings(), true);
+        LeaseDriver lease = client.leases.current();
         if (lease == null || SeveralLocks.isOversized(request)) {
             return AsyncLocks.onThread(() -> acquire(request, call));
         }
@@ -155,6 +144,7 @@ final class RequestRouter {
     }
 
     private HeldLock acquireAdmitted(LockRequest request, Call call) throws InterruptedException {
+        LeaseDriver lease = client.leases.current();
         try {
             return hold(
                     request,
@@ -191,7 +181,7 @@ final class RequestRouter {
     }
 
     private void requireLeaseIfNeeded(LockRequest request) {
-        if (lease == null && request.needsLease()) {
+        if (request.needsLease() && client.leases.current() == null) {
             throw new IllegalArgumentException("resource '" + request.resource()
                     + "': a hold time or keep time requires a client with a lease (ClientSettings.Builder.lease)");
         }

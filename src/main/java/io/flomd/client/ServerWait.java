@@ -16,7 +16,11 @@ public final class ServerWait {
     final WaitRule rule;
 
     private ServerWait(Patience.Limits limits, Consumer<FlomException> onOutage) {
-        this.rule = new WaitRule(limits, onOutage, false);
+        this(new WaitRule(limits, onOutage, false, null));
+    }
+
+    ServerWait(WaitRule rule) {
+        this.rule = rule;
     }
 
     /**

@@ -4,6 +4,8 @@ import io.flomd.client.connection.LockHandle;
 import io.flomd.client.connection.Losses;
 import io.flomd.client.failover.Call;
 import io.flomd.client.failover.Refusals;
+import io.flomd.client.lease.LeaseLockHandle;
+import io.flomd.client.transport.AsyncThreads;
 import io.flomd.client.transport.RunAll;
 import io.flomd.client.transport.SleepDetector;
 import io.flomd.client.transport.Times;
@@ -18,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Without a lease, each lock has its own connection, because revoking a lock closes its connection.
  *
  * <p>The hold time and the keep time of a {@linkplain JobLocks#acquire job's request} start when all locks are granted.
- * Only the last lock has the hold time, and the client releases the others when it expires.
+ * Only the last lock has the hold time, and the client releases the others when that time and its margin have passed.
  *
  * @param locks the locks in the order of acquisition
  */
@@ -193,8 +197,9 @@ record SeveralLocks(List<HeldLock> locks) implements LockHandle {
         for (HeldLock lock : locks) {
             lock.onLost(loss -> {
                 whole.onLoss(lossWith(lock, loss));
-                if (Losses.isEndOfHoldTime(loss)) {
-                    drop();
+                if (Losses.isEndOfHoldTime(loss) && lock.handle instanceof LeaseLockHandle own) {
+                    CompletableFuture.delayedExecutor(own.holdMarginMillis(), TimeUnit.MILLISECONDS, AsyncThreads::run)
+                            .execute(this::drop);
                 }
             });
         }

@@ -3,6 +3,7 @@ package io.flomd.spring;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.HeldLock;
+import io.flomd.client.JobLocks;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.LossInterrupt;
@@ -66,7 +67,7 @@ public final class FlomLockProvider implements ExtensibleLockProvider {
         LockRequest request = LockRequest.of(TextName.path(List.of(PARENT, configuration.getName())))
                 .notWaiting();
         if (atMost == JobEnd.CONFIGURED) {
-            request = request.holdFor(atLeastOneMilli(configuration.getLockAtMostFor()));
+            request = JobLocks.holdExactly(request, atLeastOneMilli(configuration.getLockAtMostFor()));
         }
         if (configuration.getLockAtLeastFor().toMillis() > 0) {
             request = request.keepFor(configuration.getLockAtLeastFor());

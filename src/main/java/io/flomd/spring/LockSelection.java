@@ -4,6 +4,7 @@ import io.flomd.client.DeadlockException;
 import io.flomd.client.HeldLock;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
+import io.flomd.client.ServerWait;
 import io.flomd.client.ThreadHold;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
@@ -37,10 +38,18 @@ final class LockSelection {
     private final ObservedClient client;
     private final LockedMethod method;
     private final LockRequest request;
+    /** How a scheduled job waits for a server; null for other calls. Such a job decides itself whether to skip. */
+    private final @Nullable ServerWait jobWait;
     /** The locks that the call will use: existing locks of the thread, and any that are acquired for it. */
     private final List<ThreadHold> used = new ArrayList<>(2);
 
-    LockSelection(ThreadLocks thread, ObservedClient client, LockedMethod method, LockRequest request) {
+    LockSelection(
+            ThreadLocks thread,
+            ObservedClient client,
+            LockedMethod method,
+            LockRequest request,
+            @Nullable ServerWait jobWait) {
+        this.jobWait = jobWait;
         this.thread = thread;
         this.client = client;
         this.method = method;
@@ -153,10 +162,11 @@ final class LockSelection {
      */
     private @Nullable List<ThreadHold> acquire(LockRequest asked, boolean reportsDeadlock) throws InterruptedException {
         try {
-            used.add(client.acquire(asked).toHold(asked));
+            used.add(client.acquireWithin(asked, jobWait).toHold(asked));
             return used;
         } catch (LockNotAcquiredException e) {
             if (method.onBusy == Locked.OnBusy.THROW
+                    || jobWait != null
                     || !e.isConflict()
                     || (reportsDeadlock && e instanceof DeadlockException)) {
                 throw e;

@@ -76,13 +76,13 @@ public @interface Locked {
     String client() default "";
 
     /**
-     * How long to wait for the lock, for example {@code 10s}. The default is 10 seconds, or zero with
-     * {@link OnBusy#SKIP}.
+     * How long to wait for the lock, for example {@code 10s}. The default is a minute with {@link #oncePer}, and
+     * otherwise 10 seconds, or zero with {@link OnBusy#SKIP}.
      */
     String waitFor() default "";
 
     /**
-     * The maximum hold time, after which the lock expires even if the method is still running. By default there is no
+     * The maximum hold time, after which the lock is lost even if the method is still running. By default there is no
      * limit.
      */
     String holdFor() default "";
@@ -98,16 +98,17 @@ public @interface Locked {
      * {@linkplain io.flomd.client.OncePer#period period} such as {@code day}, in the zone of the method's
      * {@code Scheduled} annotation or else of the JVM.
      *
-     * <p>The method is skipped if the period's run has succeeded. Unless {@link #waitFor} is set, it is also skipped if
-     * the lock is busy. The caller gets a {@link io.flomd.client.JobFailedException} if the run has failed and may not
-     * be repeated, or if an earlier run has not ended.
+     * <p>The method is skipped if the period's run has succeeded. Unless {@link #waitFor} is set, it is also skipped as
+     * soon as an attempt at that run is under way elsewhere. The caller gets a
+     * {@link io.flomd.client.JobFailedException} if the run has failed and may not be repeated, or if an earlier run
+     * has not ended.
      */
     String oncePer() default "";
 
     /**
      * How often later calls may repeat a run of {@link #oncePer} that has failed or was lost. This makes no call
-     * itself: instances that have skipped the busy lock do not come back. Set {@link #waitFor}, or schedule the method
-     * more often than its period.
+     * itself: instances that have skipped a run under way do not come back. Set {@link #waitFor}, or schedule the
+     * method more often than its period.
      */
     int retries() default 0;
 

@@ -66,7 +66,6 @@ final class LockedAdvisor extends StaticMethodMatcherPointcutAdvisor implements 
         LockedInterceptor made = interceptor;
         if (made != null) {
             methods.all().forEach(made::client);
-            SchedulerCheck.warnOfSharedThread(methods.all(), beans);
         }
     }
 }

@@ -1,11 +1,14 @@
 package io.flomd.spring;
 
+import io.flomd.client.JobCall;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
+import io.flomd.client.ServerWait;
 import io.flomd.client.ThreadHold;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
@@ -73,23 +76,36 @@ final class LockedInterceptor implements MethodInterceptor {
         }
         ObservedClient client = client(locked);
         LockRequest request = locked.request(target, call.getArguments());
-        ScheduledCall job = locked.once == null ? null : new ScheduledCall(client.client, request, locked.once);
-        if (job != null && !await(job::isDue, request)) {
-            return locked.skipped();
+        if (locked.once == null) {
+            ThreadLocks.Call running = begin(client, locked, request);
+            return running == null ? locked.skipped() : proceed(call, client, locked, request, running, null);
         }
-        ThreadLocks.Call running = begin(client, locked, request);
-        if (running == null) {
-            if (job != null) {
-                job.onBusy(request);
-            }
-            return locked.skipped();
+        ScheduledCall job = new ScheduledCall(
+                client.client,
+                request,
+                locked,
+                (asked, wait) -> Objects.requireNonNull(select(client, locked, asked, wait)));
+        JobCall.Scope scope = job.enter();
+        try (scope) {
+            return await(job::begin, request)
+                    ? proceed(call, client, locked, request, job.running(), job)
+                    : locked.skipped();
         }
+    }
+
+    /** Runs the method, and then closes its call. */
+    private static @Nullable Object proceed(
+            MethodInvocation call,
+            ObservedClient client,
+            LockedMethod locked,
+            LockRequest request,
+            ThreadLocks.Call running,
+            @Nullable ScheduledCall job)
+            throws Throwable {
         Object result = null;
         boolean hasReturned = false;
         try (running) {
-            if (job != null && !await(job::begin, request)) {
-                return locked.skipped();
-            }
+            running.start();
             try {
                 result = job == null ? awaitEnd(call.proceed()) : proceedAndRecord(call, client, job, running);
             } finally {
@@ -126,10 +142,10 @@ final class LockedInterceptor implements MethodInterceptor {
                     (Thread.currentThread().isInterrupted() && running.isHeld()) || client.hasOutlastedShutdown();
             awaitEnd(result);
         } catch (Throwable failure) {
-            job.onFailure(running);
+            job.onFailure();
             throw failure;
         }
-        job.onReturn(running, result, isInterrupted);
+        job.onReturn(result, isInterrupted);
         return result;
     }
 
@@ -137,13 +153,19 @@ final class LockedInterceptor implements MethodInterceptor {
         T run() throws InterruptedException;
     }
 
-    /** Obtains the locks and registers the call. Returns null if the method must be skipped. */
+    /** Returns null if the method must be skipped. */
     private static ThreadLocks.@Nullable Call begin(ObservedClient client, LockedMethod locked, LockRequest request) {
+        return await(() -> Optional.ofNullable(select(client, locked, request, null)), request)
+                .orElse(null);
+    }
+
+    /** Obtains the locks and registers the call. Returns null if a method without a period must be skipped. */
+    private static ThreadLocks.@Nullable Call select(
+            ObservedClient client, LockedMethod locked, LockRequest request, @Nullable ServerWait jobWait)
+            throws InterruptedException {
         ThreadLocks thread = ThreadLocks.ofThread();
         List<ThreadLocks.Transaction> callerTransactions = activeTransactions();
-        LockSelection selection = new LockSelection(thread, client, locked, request);
-        List<ThreadHold> locks =
-                await(() -> Optional.ofNullable(selection.select()), request).orElse(null);
+        List<ThreadHold> locks = new LockSelection(thread, client, locked, request, jobWait).select();
         return locks == null ? null : thread.begin(client.client, request, locks, locked.onLost, callerTransactions);
     }
 

@@ -95,6 +95,8 @@ final class LockedMethod {
     /** Null if the method runs at every call. */
     final @Nullable OncePer once;
 
+    final boolean statesWait;
+
     /** Null if the application's setting applies. */
     final @Nullable JpaRefresh jpaRefresh;
 
@@ -123,8 +125,9 @@ final class LockedMethod {
         try {
             Duration given = duration("waitFor", locked.waitFor());
             this.once = readOnce();
-            this.onBusy = once != null && given == null ? Locked.OnBusy.SKIP : locked.onBusy();
-            this.wait = given != null ? given : onBusy == Locked.OnBusy.SKIP ? Duration.ZERO : DEFAULT_WAIT;
+            this.onBusy = locked.onBusy();
+            this.statesWait = given != null;
+            this.wait = given == null ? defaultWait() : given;
             this.hold = duration("holdFor", locked.holdFor());
             this.keep = duration("keepFor", locked.keepFor());
             this.jpaRefresh = readJpaRefresh();
@@ -146,6 +149,13 @@ final class LockedMethod {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("@Locked on " + method + ": " + e.getMessage(), e);
         }
+    }
+
+    private Duration defaultWait() {
+        if (once != null) {
+            return JobCall.DEFAULT_WAIT;
+        }
+        return onBusy == Locked.OnBusy.SKIP ? Duration.ZERO : DEFAULT_WAIT;
     }
 
     /**

@@ -53,7 +53,12 @@ final class ObservedClient {
     }
 
     ObservedLock acquire(LockRequest request) throws InterruptedException {
-        return acquire(request, () -> JobLocks.acquire(client, request));
+        return acquireWithin(request, null);
+    }
+
+    /** @param wait null if the client's settings say how long to wait for a server */
+    ObservedLock acquireWithin(LockRequest request, @Nullable ServerWait wait) throws InterruptedException {
+        return acquire(request, () -> JobLocks.acquire(client, request, wait));
     }
 
     /** See {@link RunningJobs#hasOutlastedShutdown}. */

@@ -1,5 +1,6 @@
 package io.flomd.spring;
 
+import io.flomd.client.JobLocks;
 import io.flomd.client.LockCalls;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
@@ -93,7 +94,7 @@ class RegistryLock implements Lock {
     }
 
     private LockRequest requestWith(@Nullable Duration ttl) {
-        return ttl == null ? request : request.holdFor(ttl);
+        return ttl == null ? request : JobLocks.holdExactly(request, ttl);
     }
 
     private Reentry lockAgain(@Nullable Duration ttl) {

@@ -3,30 +3,45 @@ package io.flomd.spring;
 import io.flomd.client.FlomClient;
 import io.flomd.client.FlomException;
 import io.flomd.client.JobCall;
+import io.flomd.client.JobLock;
+import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
-import io.flomd.client.OncePer;
+import io.flomd.client.ServerWait;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** One call of a method with {@link Locked#oncePer}. It decides which outcome the server records. Not thread-safe. */
-final class ScheduledCall {
+final class ScheduledCall implements JobLock {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledCall.class);
 
-    /** How long another instance may take from its grant to the start of its attempt. */
-    private static final Duration ATTEMPT_START = Duration.ofSeconds(1);
+    /** Obtains the method's locks, and registers its call with the thread. */
+    interface Selection {
+        ThreadLocks.Call select(LockRequest request, ServerWait wait) throws InterruptedException;
+    }
 
     private final JobCall call;
+    private final Locked.OnBusy onBusy;
+    private final Selection selection;
+    private ThreadLocks.@Nullable Call running;
 
     /** Whether the method has ended, and the log does not say yet that its outcome waits for a server. */
     private boolean owesNotice;
 
-    ScheduledCall(FlomClient client, LockRequest request, OncePer once) {
-        this.call = new JobCall(client, request, once, outage -> onOutage(request, outage));
+    ScheduledCall(FlomClient client, LockRequest request, LockedMethod method, Selection selection) {
+        this.call =
+                new JobCall(client, request, Objects.requireNonNull(method.once), outage -> onOutage(request, outage));
+        this.onBusy = method.onBusy;
+        this.selection = selection;
+        if (!method.statesWait) {
+            call.skipRunUnderWay();
+        }
     }
 
     /** Explains why a finished method does not return. {@link ServerLog} reports all other waits. */
@@ -41,42 +56,48 @@ final class ScheduledCall {
         }
     }
 
-    boolean isDue() throws InterruptedException {
-        return logUnless(call.isDue());
+    /** See {@link JobCall#enter}. */
+    JobCall.Scope enter() {
+        return call.enter();
     }
 
-    /** Begins an attempt under the lock. Returns false if the method must be skipped. */
+    /** Takes the locks, and begins an attempt. Returns false if the method must be skipped. */
     boolean begin() throws InterruptedException {
-        boolean hasBegun = logUnless(call.begin());
-        if (hasBegun) {
-            call.warnings().forEach(LOG::warn);
-        }
-        return hasBegun;
-    }
-
-    /** Logs that the method is skipped because its lock is busy. */
-    void onBusy(LockRequest request) {
         try {
-            if (call.isRunElsewhere(ATTEMPT_START)) {
+            boolean hasBegun = call.begin(this);
+            if (!hasBegun) {
                 LOG.debug("Skipped: {}", call.describe());
-            } else {
-                LOG.warn(
-                        "Skipped because one of the locks {} was busy, and no attempt is under way: {}."
-                                + " Set waitFor to wait longer.",
-                        request.parts().stream().map(LockRequest::resource).toList(),
-                        call.describe());
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            call.warnings().forEach(LOG::warn);
+            return hasBegun;
+        } catch (LockNotAcquiredException busy) {
+            if (onBusy == Locked.OnBusy.THROW || !busy.isConflict()) {
+                throw busy;
+            }
+            LOG.atLevel(call.isRunElsewhere(Duration.ZERO) ? Level.DEBUG : Level.WARN)
+                    .log("Skipped, because onBusy is SKIP: {}", busy.getMessage());
+            return false;
         }
     }
 
-    private boolean logUnless(boolean runs) {
-        if (!runs) {
-            LOG.debug("Skipped: {}", call.describe());
-            call.warnings().forEach(LOG::warn);
-        }
-        return runs;
+    /** Returns the call that holds the locks, once an attempt has begun. */
+    ThreadLocks.Call running() {
+        return Objects.requireNonNull(running);
+    }
+
+    @Override
+    public void acquire(LockRequest request, ServerWait wait) throws InterruptedException {
+        running = selection.select(request, wait);
+    }
+
+    @Override
+    public void requireHeld() {
+        running().requireHeld();
+    }
+
+    @Override
+    public void release() {
+        running().close();
     }
 
     /**
@@ -85,22 +106,22 @@ final class ScheduledCall {
      *
      * @param isInterrupted whether the method was told to stop, so that it may have returned early
      */
-    void onReturn(ThreadLocks.Call running, @Nullable Object result, boolean isInterrupted) {
+    void onReturn(@Nullable Object result, boolean isInterrupted) {
         if (isFailure(result)) {
-            onFailure(running);
+            onFailure();
         } else if (isInterrupted) {
             LOG.warn("{}", call.describeInterruption());
-            onFailure(running);
-        } else if (running.runsInCallerTransaction()) {
+            onFailure();
+        } else if (running().runsInCallerTransaction()) {
             TransactionWatch.beforeRelease(isCommitted -> end(isCommitted ? 0 : JobCall.THROWN));
-        } else if (running.hasCommittedWholly() || running.isHeld()) {
+        } else if (running().hasCommittedWholly() || running().isHeld()) {
             end(0);
         }
     }
 
     /** Records a failure, unless the lock is lost. The server records that itself. */
-    void onFailure(ThreadLocks.Call running) {
-        if (running.isHeld()) {
+    void onFailure() {
+        if (running().isHeld()) {
             end(JobCall.THROWN);
         }
     }

@@ -135,10 +135,19 @@ final class ThreadLocks {
             adopted.add(lock);
         }
 
+        /** Begins to interrupt the thread after a loss, if the method asks for that. */
+        void start() {
+            setInterrupting(true);
+        }
+
+        void requireHeld() {
+            used.forEach(ThreadHold::requireHeld);
+        }
+
         void onMethodStart(List<Transaction> active) {
             methodTransactions = active;
             active.forEach(this::attachTo);
-            used.forEach(ThreadHold::requireHeld);
+            requireHeld();
             setInterrupting(true);
         }
 
@@ -255,7 +264,7 @@ final class ThreadLocks {
 
     /** Throws a {@link LockLostException} if a running call of the current thread has lost a lock. */
     static void requireHeldByCalls() {
-        ofThread().calls.forEach(call -> call.used.forEach(ThreadHold::requireHeld));
+        ofThread().calls.forEach(Call::requireHeld);
     }
 
     /** Returns the innermost running call of the current thread, or null if there is none. */
@@ -280,7 +289,7 @@ final class ThreadLocks {
     }
 
     /**
-     * Registers a call whose locks have been obtained.
+     * Registers a call whose locks have been obtained. A loss interrupts nothing until its {@link Call#start}.
      *
      * @param callerTransactions the transactions that are active in the caller
      */
@@ -293,7 +302,6 @@ final class ThreadLocks {
         Call call = new Call(client, request, used, onLost, callerTransactions);
         calls.add(call);
         OF_THREAD.set(this);
-        call.setInterrupting(true);
         return call;
     }
 

@@ -13,6 +13,7 @@ import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
 import io.flomd.testing.FreePorts;
 import io.flomd.testing.MostlyWaits;
+import io.flomd.testing.ServerPlace;
 import io.flomd.testing.TcpRelay;
 import io.flomd.wire.FlomMessage;
 import java.io.ByteArrayOutputStream;
@@ -109,17 +110,73 @@ class JobCallTest {
     }
 
     @Test
-    void waiterLearnsOfSuccessAndSecondWaiterOfItsHostIsRefused() throws Exception {
+    void twoWaitersOfOneHostLearnOfTheSuccess() throws Exception {
         List<Future<Boolean>> waiters = new ArrayList<>();
+        FlomClient second = client(0);
         assertThat(client(0).runOnce(JOB, DAILY, lock -> {
                     waiters.add(waiter(DAILY));
-                    assertThatThrownBy(() -> run(client(0), DAILY))
-                            .isInstanceOf(LockNotAcquiredException.class)
-                            .hasMessageContaining("already waiting");
+                    waiters.add(threads.submit(() -> run(second, DAILY)));
+                    await().atMost(LIMIT).until(() -> waiters() == 2);
                 }))
                 .isTrue();
-        assertThat(waiters.get(0)).succeedsWithin(LIMIT).isEqualTo(false);
+        assertThat(waiters)
+                .allSatisfy(waiter -> assertThat(waiter).succeedsWithin(LIMIT).isEqualTo(false));
         assertThat(runs).hasValue(0);
+    }
+
+    private int waiters() {
+        return server.view().resources().stream()
+                .mapToInt(resource -> resource.waiters().size())
+                .sum();
+    }
+
+    @Test
+    void secondCommandOfAHostIsRefused() throws Exception {
+        JobCall command = new JobCall(client(0), JOB, DAILY, outage -> {}, new JobCaller("sh", null, message -> {}));
+        client(0).runOnce(JOB, DAILY, lock -> {
+            assertThat(waiter(DAILY)).isNotDone();
+            assertThatThrownBy(command::acquire)
+                    .isInstanceOf(LockNotAcquiredException.class)
+                    .hasMessageContaining("already waiting");
+        });
+    }
+
+    @Test
+    void callThatSkipsARunUnderWayLeavesTheQueueWhenAnotherAttemptBegins() throws Exception {
+        HeldLock manual = client(0).acquire(JOB);
+        Future<HeldLock> ahead = threads.submit(new JobCall(client(0), JOB, DAILY, outage -> {})::acquire);
+        await().atMost(LIMIT).until(() -> waiters() == 1);
+        JobCall call = new JobCall(client(0), JOB, DAILY, outage -> {});
+        call.skipRunUnderWay();
+        Future<HeldLock> behind = threads.submit(call::acquire);
+        await().atMost(LIMIT).until(() -> waiters() == 2);
+        manual.release();
+        assertThat(behind).succeedsWithin(LIMIT).isNull();
+        assertThat(ahead.get().isHeld()).isTrue();
+        await().atMost(LIMIT).until(() -> waiters() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void statedWaitOutlastsALongerOutage(boolean isQueued) throws Exception {
+        Duration wait = Duration.ofSeconds(3);
+        HeldLock manual = client(0).acquire(JOB);
+        try (ServerPlace place = new ServerPlace(server.address().getPort())) {
+            FlomClient client = client(0, place.port());
+            if (!isQueued) {
+                place.end();
+            }
+            Future<Boolean> call = threads.submit(
+                    () -> client.runOnce(JOB.waitingAtMost(wait), DAILY, lock -> runs.incrementAndGet()));
+            if (isQueued) {
+                await().pollInterval(Duration.ofMillis(5)).atMost(LIMIT).until(() -> waiters() == 1);
+                place.end();
+            }
+            await().during(wait.plusSeconds(1)).atMost(LIMIT).until(() -> !call.isDone());
+            manual.release();
+            place.begin(server.address().getPort());
+            assertThat(call).succeedsWithin(LIMIT).isEqualTo(true);
+        }
     }
 
     @ParameterizedTest
@@ -323,13 +380,13 @@ class JobCallTest {
 
     @Test
     void holderThatIsAboutToBeginItsAttemptIsNotTakenForAPlainOne() throws Exception {
-        FlomClient holder = client(0);
-        holder.acquire(JOB);
+        HeldLock manual = client(0).acquire(JOB);
         JobCall skipped = new JobCall(client(0), JOB, DAILY, outage -> {});
         assertThat(skipped.isRunElsewhere(Duration.ZERO)).isFalse();
         Future<Boolean> isRun = threads.submit(() -> skipped.isRunElsewhere(LIMIT));
         await().atMost(LIMIT).until(() -> told(JobMessage.Step.CHECK) > 1);
-        assertThat(new JobCall(holder, JOB, DAILY, outage -> {}).begin()).isTrue();
+        manual.release();
+        assertThat(new JobCall(client(0), JOB, DAILY, outage -> {}).acquire()).isNotNull();
         assertThat(isRun).succeedsWithin(LIMIT).isEqualTo(true);
     }
 

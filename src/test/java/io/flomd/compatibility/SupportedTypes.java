@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The types that the manual lists as supported. The library for tests has none, because it only has properties. */
+/** The types that the manual lists as supported. */
 final class SupportedTypes {
     /** The packages of the client library that have supported types. */
     static final List<String> CLIENT_PACKAGES = List.of("client", "resource", "tls", "wire");
@@ -23,13 +23,14 @@ final class SupportedTypes {
 
     private SupportedTypes() {}
 
-    /** Returns the supported types of the client library and the starter, with their public nested types. */
+    /** Returns the supported types of the libraries, with their public nested types. */
     static Set<Class<?>> all() throws IOException, URISyntaxException, ClassNotFoundException {
         Set<String> client = namesIn("client.md");
         Set<String> starter = namesIn("spring-reference.md");
         return Stream.concat(
                         publicTypes(CLIENT_PACKAGES).stream().filter(type -> client.contains(type.getSimpleName())),
-                        publicTypes(List.of("spring")).stream().filter(type -> starter.contains(type.getSimpleName())))
+                        publicTypes(List.of("spring", "embedded")).stream()
+                                .filter(type -> starter.contains(type.getSimpleName())))
                 .flatMap(SupportedTypes::withNested)
                 .collect(Collectors.toSet());
     }

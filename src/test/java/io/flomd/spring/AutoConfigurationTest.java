@@ -81,6 +81,9 @@ class AutoConfigurationTest {
                 expected.setProperty(type.getName() + ".ConditionalOnClass", names(needed.value()));
             }
             AutoConfiguration order = type.getAnnotation(AutoConfiguration.class);
+            if (order.beforeName().length > 0) {
+                expected.setProperty(type.getName() + ".AutoConfigureBefore", String.join(",", order.beforeName()));
+            }
             if (order.after().length > 0) {
                 expected.setProperty(
                         type.getName() + ".AutoConfigureAfter",
@@ -261,15 +264,18 @@ class AutoConfigurationTest {
 
     @Test
     void usesClientDefaultsUnlessCustomizerChangesThem() {
-        // Only the limit on waiting calls has a default of its own, which ServerOutageTest checks.
-        runner.withPropertyValues("flom.client.max-outage-waiters=7").run(context -> {
-            ClientSettings given = context.getBean(FlomClient.class).settings();
-            assertThat(given)
-                    .isEqualTo(ClientSettings.builder(given.server())
-                            .lease(Duration.ofSeconds(30))
-                            .maxOutageWaiters(7)
-                            .build());
-        });
+        // These two mean something else unless they are set, which ServerOutageTest and ScheduledCallTest check.
+        runner.withPropertyValues("flom.client.max-outage-waiters=7", "flom.client.lease=30s")
+                .run(context -> {
+                    ClientSettings given = context.getBean(FlomClient.class).settings();
+                    assertThat(given)
+                            .isEqualTo(ClientSettings.builder(given.server())
+                                    .lease(Duration.ofSeconds(30))
+                                    .maxOutageWaiters(7)
+                                    .build());
+                });
+        runner.run(context ->
+                assertThat(context.getBean(FlomClient.class).settings().lease()).hasSeconds(30));
         runner.withBean(FlomClientCustomizer.class, () -> settings -> settings.program("billing"))
                 .run(context -> assertThat(
                                 context.getBean(FlomClient.class).settings().process())

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.client.FlomClient;
+import io.flomd.client.HeldLock;
 import io.flomd.client.JobFailedException;
 import io.flomd.client.LockLostException;
+import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.TestServer;
@@ -76,6 +78,19 @@ class ScheduledCallTest {
         }
     }
 
+    static class Waiting {
+        @Locked(value = "/report", oncePer = "hour", waitFor = "100ms")
+        public void fails() {}
+
+        @Locked(value = "/report", oncePer = "hour", waitFor = "100ms", onBusy = Locked.OnBusy.SKIP)
+        public void skips() {}
+
+        @Locked("/report")
+        public void around(Runnable work) {
+            work.run();
+        }
+    }
+
     static class Kept {
         @Locked(value = "/report", oncePer = "day", keepFor = "1h")
         public void write() {}
@@ -91,7 +106,7 @@ class ScheduledCallTest {
     }
 
     @Test
-    void otherCallsSkipWhileTheMethodRunsAndAfterItsSuccess(CapturedOutput log) {
+    void otherCallsSkipWhileTheMethodRunsAndAfterItsSuccess() {
         runner.run(context -> {
             Reports reports = context.getBean(Reports.class);
             reports.write(() -> {
@@ -103,19 +118,53 @@ class ScheduledCallTest {
             assertThat(reports.write(runs::incrementAndGet)).isNull();
         });
         assertThat(runs).hasValue(1);
-        assertThat(log.getAll()).doesNotContain("no attempt is under way");
         assertThat(job().runs().get(0).id()).hasToString(LocalDate.now(zone).toString());
         assertThat(job().calls().overdueMillis()).isEqualTo(Duration.ofHours(84).toMillis());
     }
 
     @Test
-    void skipBehindAPlainHolderIsLogged(CapturedOutput log) {
+    void dueRunQueuesBehindAPlainHolder() {
         runner.run(context -> {
-            context.getBean(FlomClient.class).acquire(LockRequest.ofText("/report"));
-            assertThat(context.getBean(Reports.class).write(runs::incrementAndGet))
-                    .isNull();
+            HeldLock manual = context.getBean(FlomClient.class).acquire(LockRequest.ofText("/report/42"));
+            CompletableFuture<Integer> call = CompletableFuture.supplyAsync(
+                    () -> context.getBean(Reports.class).write(runs::incrementAndGet));
+            await().atMost(Instance.LIMIT)
+                    .until(() -> server.engine.query(table -> table.isAwaited(ResourceName.of("/report"))));
+            manual.release();
+            assertThat(call).succeedsWithin(Instance.LIMIT).isEqualTo(1);
         });
-        assertThat(log.getAll()).contains("no attempt is under way", "locks [/report]", "waitFor");
+    }
+
+    @Test
+    void dueRunFailsAfterItsWaitUnlessTheMethodAsksToSkip(CapturedOutput log) {
+        runner.withBean(Waiting.class).run(context -> {
+            context.getBean(FlomClient.class).acquire(LockRequest.ofText("/report"));
+            assertThatThrownBy(context.getBean(Waiting.class)::fails)
+                    .isInstanceOf(LockNotAcquiredException.class)
+                    .hasMessageContaining("is still due");
+            context.getBean(Waiting.class).skips();
+        });
+        assertThat(log.getAll()).containsPattern("WARN.*Skipped, because onBusy is SKIP.*is still due");
+        assertThat(job().runs()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"flom.client.registry=default, true", "flom.client.lease=30s, false"})
+    void jobHasALongLeaseUnlessTheApplicationStatesOne(String property, boolean isLong) {
+        runner.withPropertyValues(property).run(context -> {
+            FlomClient client = context.getBean(FlomClient.class);
+            int seconds = context.getBean(Reports.class)
+                    .write(() -> (int) client.leaseLeft().orElseThrow().toSeconds());
+            assertThat(seconds > 30).as("%d seconds are left", seconds).isEqualTo(isLong);
+        });
+    }
+
+    @Test
+    void jobRunsUnderTheLockThatItsCallerHolds() {
+        runner.withBean(Waiting.class)
+                .run(context -> context.getBean(Waiting.class)
+                        .around(() -> context.getBean(Reports.class).write(runs::incrementAndGet)));
+        assertThat(job().runs()).extracting(JobRun::outcome).containsExactly(Outcome.SUCCEEDED);
     }
 
     @Test

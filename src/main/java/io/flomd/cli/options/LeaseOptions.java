@@ -3,6 +3,7 @@ package io.flomd.cli.options;
 import io.flomd.cli.options.CommandSettings.KeepIf;
 import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.Termination;
+import io.flomd.client.JobLocks;
 import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.text.TimeWithUnit;
@@ -104,7 +105,7 @@ public record LeaseOptions(CommandSettings settings, CommandLine line) {
             timed = timed.keepFor(Duration.ofMillis(settings.keepMillis));
         }
         if (settings.holdMillis > 0) {
-            timed = timed.holdFor(holdTime(settings));
+            timed = JobLocks.holdExactly(timed, holdTime(settings));
         }
         return timed;
     }

@@ -3,7 +3,9 @@ package io.flomd.client.failover;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomException;
 import io.flomd.client.LockRequest;
+import io.flomd.client.transport.Times;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,15 @@ public record Call(
         if (serverWait != null) {
             serverWait.onOutage().accept(why);
         }
+    }
+
+    /** Runs the {@link WaitRule#queueWatch}. Returns the given time, or that of its next call if it is earlier. */
+    public @Nullable Long watchQueue(@Nullable Long wakeNanos) {
+        LongSupplier watch = serverWait == null ? null : serverWait.queueWatch();
+        if (watch == null) {
+            return wakeNanos;
+        }
+        return Times.earlier(watch.getAsLong(), wakeNanos == null ? Times.NEVER : wakeNanos);
     }
 
     /** Whether the call acquires several locks one at a time, through {@code SeveralLocks}. */

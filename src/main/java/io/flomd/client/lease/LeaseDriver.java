@@ -41,6 +41,7 @@ public final class LeaseDriver implements LeaseSession.Environment {
     private static final long CHECK_NANOS = 1_000_000_000;
 
     final ClientSettings settings;
+    final Duration ttl;
     /** Use only within an event. */
     public final LeaseSession session;
     /** Announces each event that concerns the lease rather than one request. */
@@ -62,13 +63,16 @@ public final class LeaseDriver implements LeaseSession.Environment {
 
     /** The connection on which the final message was confirmed. */
     volatile @Nullable Connection finished;
+    /** Until when {@link #awaitClose} waits for the server to close that connection. */
+    private volatile long closeByNanos;
 
-    public LeaseDriver(ServerCalls calls, SleepDetector sleep) {
+    public LeaseDriver(ServerCalls calls, Duration ttl, SleepDetector sleep) {
+        this.ttl = ttl;
         this.settings = calls.settings;
         this.calls = calls;
         this.sleep = sleep;
         this.wakeNanos = sleep.lastWakeNanos();
-        this.session = new LeaseSession(settings, calls.failover, this);
+        this.session = new LeaseSession(settings, ttl, calls.failover, this);
     }
 
     @Override
@@ -265,10 +269,10 @@ public final class LeaseDriver implements LeaseSession.Environment {
     }
 
     /**
-     * Ends the lease, and waits for the server as {@link FlomClient#close} describes. If the time is not zero, the
-     * lease and the given locks outlive the client, and the wait is up to {@link ClientSettings#answerTimeout}.
+     * Begins to end the lease. If the time is not zero, the lease and the given locks outlive the client, and
+     * {@link #awaitClose} waits for up to {@link ClientSettings#answerTimeout}.
      */
-    public void close(Duration time, Set<LockHandle> locks) {
+    public void beginClose(Duration time, Set<LockHandle> locks) {
         Set<LeaseRequest> left = new HashSet<>();
         for (LockHandle handle : locks) {
             if (handle instanceof LeaseLockHandle own) {
@@ -276,15 +280,19 @@ public final class LeaseDriver implements LeaseSession.Environment {
             }
         }
         long limitNanos = Times.nanos(time.isZero() ? settings.closeTimeout() : settings.answerTimeout());
-        long endNanos = System.nanoTime() + limitNanos;
+        closeByNanos = System.nanoTime() + limitNanos;
         announce(now -> session.close(Times.millis(time), left, limitNanos, now));
+    }
+
+    /** Waits for the server after {@link #beginClose}, as {@link FlomClient#close} describes. */
+    public void awaitClose() {
         changes.awaitUninterruptibly(() -> read(session::isAtRest), null);
         if (isFirstClose.getAndSet(false)) {
             calls.reportUnconfirmed(read(session::unconfirmedReleases));
         }
         Connection last = finished;
         if (last != null) {
-            last.awaitEnd(Duration.ofNanos(endNanos - System.nanoTime()));
+            last.awaitEnd(Duration.ofNanos(closeByNanos - System.nanoTime()));
         }
     }
 }

@@ -70,6 +70,7 @@ public final class LeaseLockHandle implements LockHandle {
                 call.taskOf(request, settings),
                 call.patience(settings, request),
                 settings,
+                driver.ttl,
                 this::onChange);
         driver.send(now -> {
             driver.requireTimer();
@@ -104,6 +105,11 @@ public final class LeaseLockHandle implements LockHandle {
         return state.failure == null ? null : state.failure.get();
     }
 
+    /** Returns how long the server keeps the lock after the end of its hold time. */
+    public long holdMarginMillis() {
+        return HoldMargin.of(request, driver.ttl).millis();
+    }
+
     private void reportLoss() {
         HeldLock lock = holder;
         LockLoss known = loss;
@@ -122,6 +128,7 @@ public final class LeaseLockHandle implements LockHandle {
             while (!isDecided) {
                 reports.deliver();
                 Long nextPoll = observer.seesWaits() ? poller.poll(driver.connection(), null) : null;
+                nextPoll = call.watchQueue(nextPoll);
                 changes.await(() -> isDecided || reports.isDue(), nextPoll, call.interruptible());
             }
         } catch (InterruptedException | RuntimeException | Error e) {

@@ -111,6 +111,7 @@ final class LeaseLockMachine {
     record Message(Verb verb, long nanos, LockRequest request, long holdMillis, long keepMillis) {}
 
     private final LockRequest request;
+    private final HoldMargin margin;
     /** Messages on the current connection that await their replies, oldest first. */
     private final Queue<Message> unanswered = new ArrayDeque<>(2);
 
@@ -123,7 +124,7 @@ final class LeaseLockMachine {
     /** The request with the modes that a server has confirmed. */
     private LockRequest confirmed;
 
-    /** When the maximum hold time expires, as confirmed by a server. */
+    /** When the maximum hold time and its margin expire, as confirmed by a server. */
     private long endNanos = NO_EXPIRY;
     /** The expiry time that the application has asked for, or null if it never extended the lock. */
     private @Nullable Long wantedNanos;
@@ -137,7 +138,8 @@ final class LeaseLockMachine {
 
     private boolean isReleaseConfirmed;
 
-    LeaseLockMachine(LockRequest request) {
+    LeaseLockMachine(LockRequest request, HoldMargin margin) {
+        this.margin = margin;
         this.request = request;
         this.wanted = request;
         this.confirmed = request;
@@ -172,12 +174,17 @@ final class LeaseLockMachine {
     Message peekMessage(long nowNanos) {
         long keepMillis = millisUntil(keptUntilNanos, nowNanos);
         return switch (state) {
-            case SENT, QUEUED -> new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), 0);
-            case ACCEPTING -> new Message(Verb.ACQUIRE, nowNanos, wanted, request.holdMillis(), request.keepMillis());
+            case SENT, QUEUED -> new Message(Verb.ACQUIRE, nowNanos, wanted, margin.addTo(request.holdMillis()), 0);
+            case ACCEPTING ->
+                new Message(Verb.ACQUIRE, nowNanos, wanted, margin.addTo(request.holdMillis()), request.keepMillis());
             case HELD, LOST -> {
-                boolean isExtended = wantedNanos != null && endNanos != NO_EXPIRY && endNanos - wantedNanos >= 0;
+                boolean isExtended =
+                        wantedNanos != null && endNanos != NO_EXPIRY && endNanos - margin.nanos() - wantedNanos >= 0;
                 long extensionMillis = isExtended ? 0 : millisUntil(wantedNanos, nowNanos);
-                long holdMillis = extensionMillis == 0 ? 0 : Math.max(extensionMillis, keepMillis);
+                // A keep time extends the hold time too, but the server would add no margin.
+                long holdMillis = extensionMillis == 0 && margin.millis() == 0
+                        ? 0
+                        : margin.addTo(Math.max(extensionMillis, keepMillis));
                 yield new Message(Verb.UPDATE, nowNanos, wanted, holdMillis, keepMillis);
             }
             // Send an unconfirmed keep time before the release. Otherwise the server would grant the lock to
@@ -405,16 +412,27 @@ final class LeaseLockMachine {
     }
 
     /**
-     * Releases the lock if its maximum hold time has passed. The client must send a release, because the server may
-     * have extended the lock without its reply having arrived yet. Returns whether the caller must send the next
-     * message.
+     * Loses the lock if its maximum hold time has passed, and releases it if the margin has passed too. The client must
+     * send a release, because the server may have extended the lock without its reply having arrived yet. Returns
+     * whether the state has changed.
      */
     boolean onTime(long nowNanos) {
-        return endNanos() != NO_EXPIRY && nowNanos - endNanos >= 0 && release();
+        if (endNanos() == NO_EXPIRY || nowNanos - endNanos() < 0) {
+            return false;
+        } else if (nowNanos - endNanos >= 0) {
+            return release();
+        }
+        state = State.LOST;
+        wantedNanos = null;
+        return true;
     }
 
+    /** Returns when {@link #onTime} has work. */
     long endNanos() {
-        return state.isGranted() ? endNanos : NO_EXPIRY;
+        if (!state.isGranted() || endNanos == NO_EXPIRY) {
+            return NO_EXPIRY;
+        }
+        return state == State.HELD ? endNanos - margin.nanos() : endNanos;
     }
 
     /**

@@ -54,6 +54,7 @@ final class LeaseRequest {
     private final Call call;
     private final @Nullable String task;
     private final ClientSettings settings;
+    private final Duration ttl;
 
     LeaseLockMachine machine;
     /** The number in the lease. Numbers are never reused, not even in another lease. */
@@ -101,14 +102,16 @@ final class LeaseRequest {
             @Nullable String task,
             Patience patience,
             ClientSettings settings,
+            Duration ttl,
             Runnable listener) {
         this.request = request;
         this.call = call;
         this.task = task;
         this.patience = patience;
         this.settings = settings;
+        this.ttl = ttl;
         this.listener = listener;
-        this.machine = new LeaseLockMachine(request);
+        this.machine = new LeaseLockMachine(request, HoldMargin.of(request, ttl));
     }
 
     boolean isDecided() {
@@ -263,13 +266,13 @@ final class LeaseRequest {
         if (!isWaiting()) {
             if (machine.onTime(nowNanos)) {
                 loss = loss == null ? Losses.endOfHoldTime(request) : loss;
-                resend();
+                hasNews |= machine.state().isReleasing();
             }
         } else if (Times.hasPassed(patience.endNanos(), nowNanos)) {
             giveUp(nowNanos);
         } else {
             restartNanos = Times.NEVER;
-            machine = new LeaseLockMachine(request);
+            machine = new LeaseLockMachine(request, HoldMargin.of(request, ttl));
             wasSent = false;
             return true;
         }
@@ -344,7 +347,6 @@ final class LeaseRequest {
             return 0;
         }
         Duration left = Duration.ofNanos(Math.max(0, patience.deadlineNanos - nowNanos));
-        Duration ttl = settings.lease();
-        return ttl != null && left.compareTo(ttl) >= 0 ? 0 : LATE_MILLIS + Times.millis(left);
+        return left.compareTo(ttl) >= 0 ? 0 : LATE_MILLIS + Times.millis(left);
     }
 }

@@ -121,9 +121,9 @@ public final class LeaseSession implements LeaseLinks.Owner {
     private long finalTtlMillis;
     private long closedNanos;
 
-    LeaseSession(ClientSettings settings, Failover failover, Environment environment) {
+    LeaseSession(ClientSettings settings, Duration ttl, Failover failover, Environment environment) {
         this.environment = environment;
-        this.ttlMillis = Times.millis(Objects.requireNonNull(settings.lease()));
+        this.ttlMillis = Times.millis(ttl);
         this.links = new LeaseLinks(settings, failover, failover::searchForLease, this::connect, this);
         this.abandoned = new AbandonedLeases(settings, failover, environment::connect);
         this.releaseWait = failover.releaseWait;

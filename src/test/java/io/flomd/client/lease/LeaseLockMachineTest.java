@@ -98,7 +98,7 @@ class LeaseLockMachineTest {
             RELEASING | ENDED         | ENDED                         | RELEASING
             """;
 
-    private LeaseLockMachine machine = new LeaseLockMachine(COMPOUND);
+    private LeaseLockMachine machine = new LeaseLockMachine(COMPOUND, HoldMargin.NONE);
     /** The simulated clock. It starts negative, because {@link System#nanoTime()} can be negative too. */
     private long now = -Duration.ofDays(1).toNanos();
 
@@ -139,7 +139,7 @@ class LeaseLockMachineTest {
 
     /** Creates a new machine and drives it to the given state, with no unanswered messages. */
     private void reach(State state, LockRequest request) {
-        machine = new LeaseLockMachine(state == State.ACCEPTING ? request.keepFor(MINUTE) : request);
+        machine = new LeaseLockMachine(state == State.ACCEPTING ? request.keepFor(MINUTE) : request, HoldMargin.NONE);
         switch (state) {
             case SENT -> {}
             case QUEUED -> exchange(LeaseAnswer.WAITING);

@@ -51,7 +51,7 @@ public final class PlayedSession {
         this.settings = settings;
         this.host = host;
         this.connector = new PlayedConnector(settings, host);
-        this.session = new LeaseSession(settings, connector.failover, new LeaseSession.Environment() {
+        this.session = new LeaseSession(settings, settings.lease(), connector.failover, new LeaseSession.Environment() {
             @Override
             public String newSecret() {
                 return new UUID(random.nextLong(), random.nextLong()).toString();
@@ -115,7 +115,8 @@ public final class PlayedSession {
             Patience patience = new Patience(Patience.Limits.of(request, settings), request, settings, now, now);
             Call call = new Call(now, true, null, null, null);
             this.caller = caller;
-            this.state = new LeaseRequest(request, call, null, patience, settings, () -> afterEvent.add(this::publish));
+            this.state = new LeaseRequest(
+                    request, call, null, patience, settings, settings.lease(), () -> afterEvent.add(this::publish));
         }
 
         private void publish() {

@@ -33,7 +33,7 @@ class WaitNoticeTest {
                 .lease(Duration.ofSeconds(30))
                 .build();
         Failover failover = new Failover(settings);
-        LeaseSession session = new LeaseSession(settings, failover, new PacketLoss());
+        LeaseSession session = new LeaseSession(settings, settings.lease(), failover, new PacketLoss());
         session.open(new Patience(Patience.Limits.of(LockRequest.of("r"), settings), null, settings, 0, 0), 0);
         assertThat(session.describeWait(3 * SECOND)).contains("not connected");
 
