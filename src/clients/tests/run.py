@@ -16,6 +16,7 @@ import scenarios_of_languages
 import scenarios_of_leases
 import scenarios_of_outages
 import scenarios_of_packages
+import scenarios_of_queued_jobs
 import scenarios_of_releases
 import scenarios_of_restarts
 import scenarios_of_workers
@@ -29,6 +30,7 @@ MODULES = (
     scenarios_of_leases,
     scenarios_of_outages,
     scenarios_of_jobs,
+    scenarios_of_queued_jobs,
     scenarios,
     scenarios_of_languages,
     scenarios_of_packages,

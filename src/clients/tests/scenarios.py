@@ -103,7 +103,7 @@ def the_hold_time_counts_from_the_grant_and_ends_before_the_next_holder_starts(s
     driver.expect("held")
     assert stage.rival(wait="1m").holds
     granted = time.time()
-    assert released + 4.7 < driver.expect_loss("expired")["time"] < granted
+    assert released + 5.9 < driver.expect_loss("expired")["time"] < granted
 
 
 @scenario(*DRIVERS)
@@ -214,6 +214,29 @@ def an_unlimited_wait_works_if_the_server_allows_only_short_waits(stage: Stage) 
     driver.leave()
     driver.request(stage.name, waitMs=7_200_000)
     assert "wait" in driver.expect("error", type="RefusedError")["message"]
+
+
+@scenario()
+def the_longest_hold_time_is_allowed_although_it_leaves_no_room_for_the_margin(stage: Stage) -> None:
+    week, driver = 7 * 86_400_000, stage.driver()
+    driver.enter(stage.name, holdMs=week)
+    driver.send("extend", holdMs=week)
+    driver.expect("extended")
+    driver.leave()
+    driver.request(stage.name, holdMs=week + 1)
+    assert f"hold = {week + 1}ms is invalid" in driver.expect("error", type="RefusedError")["message"]
+
+
+@scenario()
+def an_extension_lasts_for_its_whole_time_and_ends_before_the_next_holder_starts(stage: Stage) -> None:
+    driver = stage.driver()
+    driver.enter(stage.name, holdMs=8000)
+    extended = time.time()
+    driver.send("extend", holdMs=10_000)
+    driver.expect("extended")
+    assert stage.rival(wait="1m").holds
+    granted = time.time()
+    assert extended + 9.9 < driver.expect_loss("expired")["time"] < granted
 
 
 @scenario()

@@ -317,35 +317,54 @@ def a_job_that_is_cancelled_before_its_work_uses_up_no_attempt(stage: Stage) -> 
 
 
 @scenario()
-def a_busy_lock_is_worth_a_warning_only_without_an_attempt(stage: Stage) -> None:
-    rival, first, second, delay = stage.rival(), Caller(stage), Caller(stage), Delay()
-    first.skip()
-    rival.release()
-    stage.proxy.once("acquire", *[delay.request] * 1000)
-    second.call()
-    assert delay.reached.wait(TIMEOUT)
-    winner = Caller(stage, url=stage.service.url)
-    winner.start()
-    stage.proxy.pending.clear()
-    delay.end()
-    second.expect("returned", result=None)
-    winner.finish()
-    assert second.warnings() == []
-    (warning,) = first.warnings()
-    assert "skipped" in warning and "the rival" in warning
+def only_a_job_and_the_locks_that_it_takes_have_the_long_lease(stage: Stage) -> None:
+    command = (
+        ("node", f"{PROGRAMS}/job_leases.mjs") if stage.client == "node" else (*PYTHON, f"{PROGRAMS}/job_leases.py")
+    )
+    program, seen = stage.run(*command, stage.name, FLOM_URL=stage.service.url), set()
+    while "stated" not in seen:
+        ttls = program.expect("holding")["ttls"]
+        for part, seconds in ttls.items():
+            assert stage.service.has_ttl(f"{stage.name}/{part}", seconds), part
+        seen.update(ttls)
+        program.send("continue")
+    assert program.status() == 0
 
 
-@scenario(*ALL)
-def a_job_can_wait_for_another_holder_of_its_lock(stage: Stage) -> None:
-    rival, caller = stage.rival(), Caller(stage)
-    caller.skip(wait=0)
-    caller.call(wait=600)
-    time.sleep(8)
-    rival.release()
-    caller.expect("working")
-    caller.finish()
-    caller.start(run="b", wait=0)
-    caller.finish()
+@scenario("python", "node")
+def the_server_and_the_fake_refuse_the_same_jobs(stage: Stage) -> None:
+    periods = (
+        "day Daily @weekly @Midnight @yearly dayly 1d 2d 24h 48h 5h 6H 7m 15m 15M 15MIN 90m 45m 0m 30s 168h 00015m"
+    )
+    periods += " hour@:30 hour@1:00 hour@:60 15m@:14 15m@:15 day@ day@24:00 day@3:00 day@3 day@1:00@ minute@:01 week@su"
+    periods += " week@Sunday week@sundays week@sun,23:00 week@sun, week@1 month@28,23:59 month@29 month@0 month@0,23:00"
+    cases: list[Json] = [{"period": period} for period in ("", "2 hours", " day", "day\n", *periods.split())]
+    cases += [{"run": run} for run in ("a b", "ä", "a\n", "a" * 100, "a" * 101, "._:/+=@-")]
+    cases += [{"reason": reason} for reason in ("", " ", "a" * 200, "a" * 201)]
+    cases += [{"name": ""}, {"name": f"{stage.name[1:]} a.b[2]"}, {"hold": 0}, {"hold": -1}]
+    cases += [{"overdue_after": 86_400_000 + extra} for extra in (0, 1)]
+
+    def verdict(caller: Caller, case: Json) -> object:
+        caller.call(**case)
+        event = caller.program.next_event()
+        if event["event"] == "working":
+            caller.finish()
+        return event["event"], event.get("type"), event.get("message", "").partition(" ")[0] == "period"
+
+    real, fake = Caller(stage), Caller(stage, fake=True)
+    for number, case in enumerate(cases):
+        named = {"name": f"{stage.name}/{number}", **case}
+        assert verdict(real, named) == verdict(fake, named), case
+
+
+@scenario()
+def the_fake_forgets_its_records_on_request(stage: Stage) -> None:
+    caller = Caller(stage, fake=True)
+    for _ in range(2):
+        caller.start()
+        caller.finish()
+        assert caller.fake("outcomes", stage.name) == ["succeeded"]
+        caller.fake("reset")
 
 
 @scenario(*ALL)

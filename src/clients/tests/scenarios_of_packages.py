@@ -129,6 +129,29 @@ def the_installed_package_works_in_jest_with_its_default_settings(stage: Stage) 
     run(stage, PROJECT / "target/clients/node_modules/.bin/jest", "--no-cache", FLOM_URL=stage.service.url)
 
 
+@scenario("python")
+def each_test_of_pytest_starts_without_the_records_of_a_shared_fake(stage: Stage) -> None:
+    (stage.folder / "test_job.py").write_text(
+        "from flomd.testing import FakeClient\n"
+        "job = FakeClient().once_per('/report', 'day')(lambda: 'ran')\n"
+        "def test_first(): assert (job(), job()) == ('ran', None)\n"
+        "def test_second(): test_first()\n"
+    )
+    assert "2 passed" in run(stage, TOOLS_PYTHON, "-m", "pytest", PYTHONPATH=f"{CLIENTS}/python/src")
+
+
+@scenario("node")
+def each_test_of_jest_starts_without_the_records_of_a_shared_fake(stage: Stage) -> None:
+    (stage.folder / "package.json").write_text(json.dumps({"jest": {"transform": {}}}))
+    shutil.copytree(CLIENTS / "node", stage.folder / "node_modules/flomd")
+    (stage.folder / "job.test.js").write_text("""
+        const client = new (require('flomd/testing').FakeClient)();
+        const job = () => client.oncePer('/report', 'day', () => 'ran');
+        test.each([1, 2])('call %i', async () => expect([await job(), await job()]).toEqual(['ran', undefined]), 60000);
+        """)
+    run(stage, PROJECT / "target/clients/node_modules/.bin/jest", "--no-cache")
+
+
 @scenario("node")
 def the_lease_is_kept_under_the_fake_timers_of_jest(stage: Stage) -> None:
     (stage.folder / "package.json").write_text(json.dumps({"jest": {"transform": {}}}))

@@ -10,6 +10,7 @@ import socket
 import subprocess
 import time
 from collections.abc import Callable
+from datetime import datetime
 from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import quote
@@ -117,6 +118,11 @@ class Service:
 
     def waiters(self, name: str) -> list[Json]:
         return list(self.request("GET", f"/api/v1/resource?name={quote(name)}").get("waiters", []))
+
+    def has_ttl(self, name: str, seconds: float) -> bool:
+        """Return whether the time that is left of this lock's lease fits a TTL, of which a third passes unrenewed."""
+        until = datetime.fromisoformat(self.holders(name)[0]["client"]["leaseUntil"][:19] + "+00:00")
+        return seconds / 2 < until.timestamp() - time.time() <= seconds + 1
 
     def job(self, name: str) -> Json:
         jobs = self.request("GET", f"/api/v1/jobs?contains={quote(name)}")["items"]

@@ -69,6 +69,7 @@ class Program:
         )
         self.output: list[str] = []
         self._events: queue.Queue[Json] = queue.Queue()
+        self._writing = threading.Lock()
         self._readers = [
             threading.Thread(target=self._read, args=(stream,), daemon=True)
             for stream in (self.process.stdout, self.process.stderr)
@@ -85,8 +86,15 @@ class Program:
             self._events.put({"event": "exit"})
 
     def send(self, command: str, **arguments: object) -> None:
+        self.write(json.dumps({"command": command, **arguments}))
+
+    def write(self, line: str) -> None:
         assert self.process.stdin
-        print(json.dumps({"command": command, **arguments}), file=self.process.stdin, flush=True)
+        with self._writing:
+            print(line, file=self.process.stdin, flush=True)
+
+    def next_event(self) -> Json:
+        return self._events.get()
 
     def expect(self, name: str, timeout: float = TIMEOUT, /, **members: object) -> Json:
         """Return the next event, which must have this name and these members."""

@@ -5,7 +5,10 @@ export interface ClientOptions {
   token?: string | (() => string | Promise<string>);
   /** A PEM file with the certificate authorities to trust. Defaults to `$FLOM_CA_FILE`. */
   caFile?: string;
-  /** The time after which the server frees the locks of a client that has fallen silent. Defaults to 30 seconds. */
+  /**
+   * The time after which the server frees the locks of a client that has fallen silent. By default that is 30 seconds,
+   * and 2 minutes for a scheduled job and the locks that it takes.
+   */
   ttlMs?: number;
   /**
    * The time for which a request is repeated if no server answers. By default that is 10 seconds, and a request that
@@ -63,7 +66,10 @@ export interface JobOptions extends Pick<LockOptions, 'holdMs' | 'reason'> {
   retries?: number;
   /** The time from a success until the job is overdue. Defaults to one and a half periods. */
   overdueAfterMs?: number;
-  /** How long an earlier run or another holder of the lock may keep a due run from starting. Defaults to 5 seconds. */
+  /**
+   * How long a due run waits for its lock before that is a {@link LockBusyError}. Defaults to 60 seconds. If it is
+   * given, a call also waits for a run that is under way, and acts on its outcome.
+   */
   waitMs?: number;
   /**
    * Receives the errors that are neither the work's own nor a mistake in the settings. If it throws, the call rejects.
@@ -131,7 +137,7 @@ export class Client {
 
   /**
    * Runs the work once in each period, however many processes call this, and returns its result. Resolves to undefined
-   * if the run is under way or has succeeded. Needs flomd 1.3.0.
+   * if the run has succeeded, or is under way and no `waitMs` is given. Needs flomd 1.3.0.
    *
    * An error of the work is a failure, and rejects the call. So does a mistake in the settings, such as a misspelt
    * period or a refused token. Other errors of flomd go to {@link JobOptions.onError}.

@@ -1,6 +1,7 @@
 'use strict';
 
 // The modules of Node. An ES module bundle has no require(), and Node before 20.16 has no getBuiltinModule().
+exports.asyncHooks = process.getBuiltinModule?.('node:async_hooks') ?? require('node:async_hooks');
 exports.crypto = process.getBuiltinModule?.('node:crypto') ?? require('node:crypto');
 exports.events = process.getBuiltinModule?.('node:events') ?? require('node:events');
 exports.fs = process.getBuiltinModule?.('node:fs') ?? require('node:fs');

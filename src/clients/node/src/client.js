@@ -11,12 +11,14 @@ const { HeldLock } = require('./held.js');
 const { JobCall } = require('./job-call.js');
 const { jobParameters } = require('./job-parameters.js');
 const { Request } = require('./request.js');
-const { Service } = require('./service.js');
+const { RunningJobs } = require('./running.js');
+const { DEFAULT_TTL_MS, Service } = require('./service.js');
 const { duration } = require('./time.js');
 const { MAX_STOP_MS, Transport } = require('./transport.js');
 
 /**
  * @import * as api from './api.js'
+ * @import { JobWait } from './job-wait.js'
  */
 
 const DEFAULT_URL = 'http://127.0.0.1:8080';
@@ -36,6 +38,7 @@ const SERVICE = Symbol('service');
 class Client {
   /** @type {Service} */
   #service;
+  #jobs = new RunningJobs();
 
   /**
    * @param {string | readonly string[]} [url]
@@ -50,7 +53,7 @@ class Client {
     const {
       token = FLOM_TOKEN,
       caFile = FLOM_CA_FILE,
-      ttlMs = 30_000,
+      ttlMs = DEFAULT_TTL_MS,
       timeoutMs = 10_000,
       name,
       stopTimeMs = 5000,
@@ -76,7 +79,7 @@ class Client {
       stopTimeMs,
     );
     this.#service = new Service(transport, {
-      ttlMs,
+      ttlMs: options.ttlMs,
       timeoutMs,
       searchMs: options.timeoutMs === undefined ? DEFAULT_SEARCH_MS : 0,
       name: name ?? describeProcess(),
@@ -126,12 +129,13 @@ class Client {
     const caller = await newOwner();
     try {
       const acquired = await call.acquireIfDue(
-        () => this.#acquire(name, { waitMs: 0, holdMs, reason, signal }, caller),
+        (wait) => this.#acquire(name, { waitMs: waitMs === 0 ? 0 : Infinity, holdMs, reason, signal }, caller, wait),
         waitMs,
       );
       if (!acquired) return undefined;
-      const { lock, owner } = acquired;
-      const result = await releasingOnError(lock, () => call.attempt(lock, () => runCallback(lock, owner, work)));
+      const { lock, lease, owner } = acquired;
+      const run = () => this.#jobs.run(lease.ttlMs, () => runCallback(lock, owner, work));
+      const result = await releasingOnError(lock, () => call.attempt(lock, run));
       // A loss changes nothing once the work has succeeded or was skipped.
       await lock.release().catch(() => {});
       return result;
@@ -163,8 +167,9 @@ class Client {
    * @param {api.Resource} resource
    * @param {api.LockOptions | undefined} options
    * @param {string} owner
+   * @param {JobWait} [jobWait]
    */
-  async #acquire(resource, options = {}, owner) {
+  async #acquire(resource, options = {}, owner, jobWait) {
     if (typeof options !== 'object')
       throw new TypeError(`the options must be an object, such as { waitMs: 5000 }, not ${quote(options)}`);
     const {
@@ -185,9 +190,11 @@ class Client {
       resource: parametersOf(resource, shared),
       options: { hold: duration(holdMs), keep: duration(keepMs), priority, reason },
       waitMs,
-      holdMs: holdMs ?? Infinity,
+      holdMs: Number(holdMs ?? Infinity),
       deadlockAfterMs,
       owner,
+      ttlMs: this.#jobs.ttlMs,
+      jobWait,
     });
     const grant = await cancellable(signal, (cancelled) => request.run(cancelled));
     return { lock: new HeldLock(request, grant), lease: grant.lease, number: request.number, owner: request.owner };

@@ -3,7 +3,7 @@
 const { setTimeout: sleep } = require('./builtins.js').timersPromises;
 const { LockLostError, UnavailableError } = require('./errors.js');
 const { awaitAtExit } = require('./exit.js');
-const { Deadline, backoffMs, duration } = require('./time.js');
+const { Deadline, backoffMs } = require('./time.js');
 
 /** @import { Grant, Request } from './request.js' */
 
@@ -43,20 +43,19 @@ class HeldLock {
       throw new RangeError(`holdMs must be a positive number, not ${holdMs}`);
     this.signal.throwIfAborted();
     if (this.#released) throw new LockLostError(`the lock ${request.label} was released`);
-    const deadline = request.holdDeadline(holdMs);
     const timeout = new Deadline(request.service.timeoutMs);
     const search = new Deadline(request.service.searchMs);
     const mayRetry = () =>
       !this.#released &&
       !this.signal.aborted &&
       (!timeout.passed || (this.#lease.validity.isPromised && !search.passed));
-    try {
-      await this.#send('PUT', { ...request.terms.resource, hold: duration(holdMs) }, mayRetry);
-    } catch (error) {
-      if (error instanceof LockLostError)
-        this.#lease.lose(request.number, String(error.reason), error.message, error.detail);
-      throw request.loss ?? error;
-    }
+    const { deadline } = await request
+      .sendWithHold(holdMs, (hold) => this.#send('PUT', { ...request.terms.resource, ...hold }, mayRetry))
+      .catch((error) => {
+        if (error instanceof LockLostError)
+          this.#lease.lose(request.number, String(error.reason), error.message, error.detail);
+        throw request.loss ?? error;
+      });
     this.signal.throwIfAborted();
     if (deadline.remainingMs > request.hold.remainingMs) request.hold = deadline;
   };

@@ -2,13 +2,12 @@
 
 const { randomInt } = require('./builtins.js').crypto;
 const { quote } = require('./errors.js');
+const { EARLY_MS } = require('./period.js');
 const { clocks, duration } = require('./time.js');
 
 /** @import { JobOptions } from './api.js' */
 
 const MAX_RETRIES = 100;
-// The server counts a call for a moment this much later, because schedulers can fire early.
-const EARLY_MS = 5000;
 
 /**
  * Returns the HTTP parameters of a scheduled job's call that begins now.

@@ -24,10 +24,16 @@ class Claim {
   isOvertaken = false;
   /** Makes a waiting caller repeat its request. */
   wake = () => {};
+  /** The name from which the server learns which callbacks wait for this request. */
+  owner;
 
-  /** @param {string} label */
-  constructor(label) {
+  /**
+   * @param {string} label
+   * @param {string} owner
+   */
+  constructor(label, owner) {
     this.label = label;
+    this.owner = owner;
   }
 
   /**
@@ -172,6 +178,15 @@ class Lease {
       await this.send('DELETE', `/locks/${number}`, undefined, options);
       this.orphans.delete(number);
     }
+  }
+
+  /**
+   * Returns whether a callback that holds a lock of this lease awaits the request.
+   *
+   * @param {Claim} claim
+   */
+  isHeldByCallerOf({ owner }) {
+    return owner.includes(':') && [...this.held.values()].some((own) => owner.startsWith(`${own.owner}:`));
   }
 
   /** @param {number} number */

@@ -1,19 +1,48 @@
 'use strict';
 
 const { errorOf } = require('./errors.js');
+const { parsePeriod } = require('./period.js');
 
 /** @typedef {{ run: string, call: number, isHeld: () => boolean, reported?: 'succeeded' | 'failed' }} Attempt */
-/** @typedef {{ resource: string, period?: string, runId?: string, call: number, retries: number, status?: number }} Message */
+/**
+ * @typedef {{ resource: string, period: string | null, runId?: string, call: number, retries: number,
+ *   overdueAfter?: string, status?: number }} Message
+ */
+
+const MAX_OVERDUE_MS = 1000 * 86_400_000;
+const PERIODS =
+  'minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;' +
+  ' a beginning may follow, as in hour@:30, day@23:00, week@sun,23:00 or month@15 (up to 28)';
 
 /** The records of a FakeClient's scheduled jobs. It has no calendar: a period lasts until the test ends it. */
 class MemoryJobs {
   period = 1;
   /** @type {Map<string, Attempt[]>} */
   #attempts = new Map();
+  /** @type {Map<number, number>} */
+  #periodOfCall = new Map();
+  #test = currentTest();
+  // A client that was created in a test may belong to it alone, and Jest can run such tests concurrently.
+  #isShared = this.#test === undefined;
+
+  /** Forgets all attempts that have ended. */
+  reset() {
+    for (const [name, attempts] of this.#attempts)
+      this.#attempts.set(
+        name,
+        attempts.filter((attempt) => outcomeOf(attempt) === 'running'),
+      );
+  }
+
+  /** @param {Pick<Message, 'period' | 'call'>} job */
+  timeInPeriod({ period, call }) {
+    this.#periodOfCall.set(call, this.period);
+    return () => (period === null || this.#periodOfCall.get(call) === this.period ? Infinity : 0);
+  }
 
   /** @param {string} name */
   outcomes(name) {
-    return (this.#attempts.get(name) ?? []).map(outcomeOf);
+    return this.#attemptsOf(name).map(outcomeOf);
   }
 
   /**
@@ -22,9 +51,10 @@ class MemoryJobs {
    * @param {Message} message
    * @param {() => boolean} isHeld
    */
-  answer(step, name, { period, runId, call, retries, status }, isHeld) {
-    const attempts = this.#attempts.get(name) ?? [];
-    const run = runId ?? `${period} ${this.period}`;
+  answer(step, name, message, isHeld) {
+    const { call, retries, status } = message;
+    const run = this.#runOf(message);
+    const attempts = this.#attemptsOf(name);
     let state = 'recorded';
     if (step === 'end' || step === 'cancel') {
       const own = attempts.findIndex((attempt) => attempt.call === call);
@@ -40,6 +70,42 @@ class MemoryJobs {
     }
     return { state, run, detail: `the run for ${run} has the state ${state}` };
   }
+
+  /** @param {string} name */
+  #attemptsOf(name) {
+    if (this.#isShared && this.#test !== currentTest()) this.reset();
+    this.#test = currentTest();
+    return this.#attempts.get(name) ?? [];
+  }
+
+  /** @param {Message} message */
+  #runOf({ period, runId, overdueAfter, call }) {
+    const parsed = parsePeriod(period ?? '');
+    if (period !== null && !parsed) throw invalid('period', period, PERIODS);
+    if (runId !== undefined && !/^[A-Za-z0-9._:/+=@-]{1,100}$/.test(runId))
+      throw invalid('runId', runId, '1 to 100 ASCII letters, digits and the characters ._:/+=@-');
+    if (overdueAfter && parseFloat(overdueAfter) > MAX_OVERDUE_MS)
+      throw invalid('overdueAfter', overdueAfter, '1ms to 1000d');
+    return runId ?? `period ${this.#periodOfCall.get(call)} of ${parsed?.minutes} min`;
+  }
+}
+
+/**
+ * @param {string} parameter
+ * @param {string | undefined} value
+ * @param {string} allowed
+ */
+function invalid(parameter, value, allowed) {
+  return errorOf({
+    type: 'bad-parameter',
+    parameter,
+    detail: `${parameter} = ${value} is invalid; expected ${allowed}`,
+  });
+}
+
+/** Returns the name of the test that Jest is running. */
+function currentTest() {
+  return Reflect.get(globalThis, 'expect')?.getState?.().currentTestName;
 }
 
 /** @param {Attempt} attempt */
@@ -61,3 +127,4 @@ function decide(attempts, run, retries) {
 }
 
 exports.MemoryJobs = MemoryJobs;
+exports.invalid = invalid;

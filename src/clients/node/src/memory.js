@@ -1,37 +1,40 @@
 'use strict';
 
 const { errorOf, quote } = require('./errors.js');
-const { MemoryJobs } = require('./memory-jobs.js');
+const { MemoryJobs, invalid } = require('./memory-jobs.js');
 const { Deadline } = require('./time.js');
 const { Transport } = require('./transport.js');
 
 /** @import { Message } from './memory-jobs.js' */
 
 /**
- * A request, which waits until it has a token.
+ * A request, which waits until it has a token. The lock of another client has no secret and no number.
  *
- * @typedef {{ names: string[], client: string, reason?: string, shared: boolean, owner?: string, token: number,
+ * @typedef {{ secret: string, number: number, names: string[], client: string, reason?: string, shared: boolean, owner?: string, token: number,
  *   holdMs: number, end: Deadline }} Entry
  */
 
 /**
  * @typedef {{ kind: string, resource: string | string[], mode?: string, wait?: string, hold?: string, keep?: string,
- *   priority?: number, reason?: string, owner?: string }} Given
+ *   priority?: number, reason?: string, owner?: string, ttl?: string }} Given
  */
+
+const MAX_REASON_LENGTH = 200;
 
 /** The part of the lease API that FakeClient supports, answered from memory. */
 class MemoryTransport extends Transport {
-  /** @type {Map<number | string, Entry>} the client's requests by their numbers, and other locks by their names */
-  #entries = new Map();
+  /** @type {Set<Entry>} in the order of the requests */
+  #entries = new Set();
   jobs = new MemoryJobs();
   #lastToken = 0;
-  #secret = '';
+  /** @type {Map<string | undefined, string>} the secret of the lease for each TTL */
+  #secrets = new Map();
   #client;
   #wake;
 
   /**
    * @param {string} client
-   * @param {(number: number) => void} wake
+   * @param {(entry: Entry) => void} wake
    */
   constructor(client, wake) {
     super(['http://memory.invalid'], undefined, undefined, 1000);
@@ -50,17 +53,21 @@ class MemoryTransport extends Transport {
     this.#advance();
     if (path === '/holder') return { holder: this.#holder(this.#entryOf(given)) };
     if (path.startsWith('/job/')) return this.#tellJob(path.slice('/job/'.length), /** @type {Message} */ (parameters));
-    if (method !== 'POST' && secret !== this.#secret)
+    if (method === 'POST') {
+      // The table has one lease for each TTL, so a new one makes the previous one expire.
+      this.#remove((entry) => entry.secret === this.#secrets.get(given.ttl));
+      this.#secrets.set(given.ttl, secret);
+    } else if (![...this.#secrets.values()].includes(secret))
       throw errorOf({ type: 'lease-over', detail: 'the lease has expired' });
-    if (!path && method !== 'PUT') {
-      // The table has one lease, so a new one makes the previous one expire.
-      this.#secret = secret;
-      for (const number of this.#numbers(() => true)) this.#entries.delete(number);
-    }
-    if (!path) return { held: this.#numbers(({ token }) => token > 0), waiting: this.#numbers(({ token }) => !token) };
+    if (!path && method === 'DELETE') this.#remove((entry) => entry.secret === secret);
+    const own = [...this.#entries].filter((entry) => entry.secret === secret);
+    const numbers = (/** @type {boolean} */ isHeld) =>
+      own.filter(({ token }) => token > 0 === isHeld).map(({ number }) => number);
+    if (!path) return { held: numbers(true), waiting: numbers(false) };
     const number = Number(path.split('/').at(-1));
-    if (method === 'PUT') return this.#acquire(number, given);
-    this.#entries.delete(number);
+    const known = own.find((entry) => entry.number === number);
+    if (method === 'PUT') return this.#acquire(known ?? { ...this.#entryOf(given), secret, number }, given);
+    this.#remove((entry) => entry === known);
     this.#advance();
     return { state: 'free' };
   }
@@ -74,21 +81,26 @@ class MemoryTransport extends Transport {
     this.#advance();
     const entry = { ...this.#entryOf({ kind: 'lock', resource, reason }), client, token: 1 };
     if (this.#holder(entry)) throw this.#refusal(entry, 'busy');
-    this.#entries.set(entry.names[0], entry);
+    this.#entries.add(entry);
   }
 
   /** @param {string} text */
   vacate(text) {
-    if (!this.#entries.delete(nameOf(text))) throw new Error(`the lock ${quote(text)} was not made busy`);
+    if (this.#remove(({ secret, names }) => !secret && names[0] === nameOf(text)).length === 0)
+      throw new Error(`the lock ${quote(text)} was not made busy`);
     this.#advance();
   }
 
   /** @param {string} text */
   revoke(text) {
-    const numbers = this.#numbers(({ token, names }) => token > 0 && names.includes(nameOf(text)));
-    if (numbers.length === 0) throw new Error(`this client does not hold the lock ${quote(text)}`);
-    for (const number of numbers) this.#entries.delete(number);
-    return numbers;
+    const revoked = this.#remove(({ secret, token, names }) => !!secret && token > 0 && names.includes(nameOf(text)));
+    if (revoked.length === 0) throw new Error(`this client does not hold the lock ${quote(text)}`);
+    return revoked;
+  }
+
+  reset() {
+    this.#advance();
+    this.jobs.reset();
   }
 
   /** @param {string} text */
@@ -103,25 +115,25 @@ class MemoryTransport extends Transport {
    */
   #tellJob(step, message) {
     const name = nameOf(message.resource);
-    const lock = [...this.#entries.values()].find(({ token, names }) => token > 0 && names.includes(name));
-    return this.jobs.answer(step, name, message, () => this.#numbers((entry) => entry === lock).length > 0);
+    const lock = [...this.#entries].find(({ token, names }) => token > 0 && names.includes(name));
+    return this.jobs.answer(step, name, message, () => !!lock?.secret && this.#entries.has(lock));
   }
 
   /**
-   * @param {number} number
+   * @param {Entry} entry
    * @param {Given} given
    */
-  #acquire(number, given) {
-    const entry = this.#entries.get(number) ?? this.#entryOf(given);
-    this.#entries.set(number, entry);
+  #acquire(entry, given) {
+    if (!(millis(given.hold) > 0)) throw invalid('hold', given.hold, 'at least 1ms');
+    this.#entries.add(entry);
     this.#advance();
     if (entry.token) {
       entry.end = entry.end.orLater(new Deadline(millis(given.hold)));
       return { state: 'held', token: String(entry.token) };
     }
     const isOver = entry.end.passed;
-    if (!isOver && !this.#isDeadlocked(entry)) return { state: 'waiting' };
-    this.#entries.delete(number);
+    if (!isOver && !this.#isDeadlocked(entry)) return { state: 'waiting', holder: this.#holder(entry) };
+    this.#entries.delete(entry);
     if (!isOver) throw this.#refusal(entry, 'deadlock');
     throw this.#refusal(entry, given.wait === '0ms' ? 'busy' : 'timed-out');
   }
@@ -133,30 +145,43 @@ class MemoryTransport extends Transport {
   #entryOf({ kind, resource, mode, wait, hold, keep, priority, reason, owner }) {
     if (kind !== 'lock' || keep || priority)
       throw new TypeError('a FakeClient has no semaphores, pools, keep times or priorities; use a server');
+    if (typeof reason === 'string' && (!reason.trim() || reason.length > MAX_REASON_LENGTH))
+      throw invalid('reason', reason, `1 to ${MAX_REASON_LENGTH} characters`);
     const names = [resource].flat().map(nameOf);
     const end = new Deadline(millis(wait));
-    return { names, client: this.#client, reason, shared: mode === 'PR', owner, token: 0, holdMs: millis(hold), end };
+    return {
+      secret: '',
+      number: 0,
+      names,
+      client: this.#client,
+      reason,
+      shared: mode === 'PR',
+      owner,
+      token: 0,
+      holdMs: millis(hold),
+      end,
+    };
   }
 
   /** Ends the locks whose hold time is over, and grants what is free in the order of the requests. */
   #advance() {
-    for (const number of this.#numbers(({ token, end }) => token > 0 && end.passed)) this.#entries.delete(number);
-    for (const [key, entry] of this.#entries) {
+    this.#remove(({ token, end }) => token > 0 && end.passed);
+    for (const entry of this.#entries) {
       if (entry.token || this.#holder(entry)) continue;
       entry.token = ++this.#lastToken;
       entry.end = new Deadline(entry.holdMs);
-      this.#wake(Number(key));
+      this.#wake(entry);
     }
   }
 
   /** @param {(entry: Entry) => boolean} matches */
-  #numbers(matches) {
-    return [...this.#entries].flatMap(([key, entry]) => (typeof key === 'number' && matches(entry) ? [key] : []));
+  #remove(matches) {
+    return [...this.#entries].filter((entry) => matches(entry) && this.#entries.delete(entry));
   }
 
   /** @param {Entry} entry */
   #isDeadlocked(entry) {
-    const all = [...this.#entries.values()];
+    const all = [...this.#entries];
     const awaited = new Set([entry]);
     for (const waiter of awaited) {
       for (const holder of all.filter((other) => blockedName(other, waiter))) {
@@ -170,7 +195,7 @@ class MemoryTransport extends Transport {
 
   /** @param {Entry} entry */
   #holder(entry) {
-    for (const other of this.#entries.values()) {
+    for (const other of this.#entries) {
       const resource = blockedName(other, entry);
       if (resource) return { resource, client: other.client, ...(other.reason && { reason: other.reason }) };
     }

@@ -7,16 +7,18 @@ const { MAX_SHORT_WAIT_MS } = require('./outage.js');
 const { Deadline, SAFETY_MARGIN, backoffMs, clocks, duration } = require('./time.js');
 
 /**
+ * @import { Problem } from './errors.js'
+ * @import { JobWait } from './job-wait.js'
  * @import { Lease } from './lease.js'
  * @import { Answer } from './server.js'
  * @import { Service } from './service.js'
  */
 
 /**
- * What a call asks for. `resource` and `options` are HTTP parameters.
+ * What a call asks for. `resource` and `options` are HTTP parameters. `ttlMs` is that of a running job.
  *
  * @typedef {{ resource: { resource: unknown }, options: object, waitMs: number, holdMs: number,
- *   deadlockAfterMs: number, owner: string }} Terms
+ *   deadlockAfterMs: number, owner: string, ttlMs?: number, jobWait?: JobWait }} Terms
  */
 
 /** @typedef {{ lease: Lease, answer: Answer }} Grant */
@@ -46,15 +48,19 @@ class Request extends Claim {
   #followsOrphans = false;
   #releasesOrphans = false;
   #hasReachedServer = false;
+  #ttlMs;
+  /** @type {Problem | undefined} the latest answer, if it says that the request waits */
+  #queued;
 
   /**
    * @param {Service} service
    * @param {Terms} terms
    */
   constructor(service, terms) {
-    super(quote(terms.resource.resource));
+    super(quote(terms.resource.resource), terms.owner);
     this.service = service;
     this.terms = terms;
+    this.#ttlMs = terms.ttlMs ?? service.ttlFor(this, terms.jobWait !== undefined);
     this.#outage = service.transport.outage;
     this.#waitEnd = new Deadline(terms.waitMs);
     this.#searchEnd = new Deadline(service.searchMs);
@@ -77,12 +83,16 @@ class Request extends Claim {
       for (let isFirst = true; ; isFirst = false) {
         const since = clocks.monotonic();
         const woken = this.#nextWake();
+        this.#queued = undefined;
         const attempt = () => this.#ask(signal, since).catch((error) => this.#recover(error, since));
         const result = await (isFirst ? this.service.inTurn(this.label, attempt) : attempt());
         if (typeof result !== 'number') return result;
         const timer = setTimeout(this.wake, result);
-        await woken;
-        clearTimeout(timer);
+        const { jobWait } = this.terms;
+        if (!this.#queued) jobWait?.suspend();
+        await (jobWait && this.#queued ? jobWait.watch(woken, this.#queued, signal) : woken).finally(() =>
+          clearTimeout(timer),
+        );
       }
     } catch (error) {
       this.#lease?.abandon(this.number);
@@ -107,9 +117,24 @@ class Request extends Claim {
     if (this.terms.waitMs > MAX_SHORT_WAIT_MS) this.#outage.leave(this);
   }
 
-  /** @param {number} holdMs */
-  holdDeadline(holdMs) {
-    return new Deadline(holdMs - Math.min(holdMs, this.service.ttlMs) * SAFETY_MARGIN);
+  /**
+   * Asks for a hold time and a safety margin. Returns the answer, and when the holder must have been told.
+   *
+   * @template T
+   * @param {number} holdMs
+   * @param {(parameters: { hold?: string }) => Promise<T>} send
+   */
+  async sendWithHold(holdMs, send) {
+    const marginMs = Math.min(holdMs, this.#ttlMs) * SAFETY_MARGIN;
+    try {
+      const deadline = new Deadline(holdMs);
+      return { deadline, answer: await send(holdMs === Infinity ? {} : { hold: duration(holdMs + marginMs) }) };
+    } catch (error) {
+      if (!(error instanceof RefusedError && error.parameter === 'hold')) throw error;
+    }
+    // The server's limit leaves no room for the margin, so it comes out of the hold time.
+    const deadline = new Deadline(holdMs - marginMs);
+    return { deadline, answer: await send({ hold: duration(holdMs) }) };
   }
 
   /**
@@ -122,24 +147,26 @@ class Request extends Claim {
   async #ask(signal, since) {
     signal.throwIfAborted();
     if (!this.#lease) {
-      const registered = await this.service.register(this, since);
+      const registered = await this.service.register(this, this.#ttlMs, since);
       this.#lease = registered.lease;
       if (registered.isNew) this.#noteAnswer();
     }
     const lease = this.#lease;
-    if (this.#releasesOrphans) {
-      await lease.deliver({ signal, since });
-      await this.service.releaser.deliver({ signal, since });
-    }
-    this.#followsOrphans = lease.orphans.size > 0 || this.service.releaser.hasWork;
-    // Each repetition restarts the hold time, so it counts from this moment.
-    this.hold = this.holdDeadline(this.terms.holdMs);
+    if (this.#releasesOrphans) await this.service.deliver({ signal, since });
+    this.#followsOrphans = this.service.hasOrphans;
     this.isOvertaken = false;
-    const answer = await lease.send('PUT', `/locks/${this.number}`, this.#parameters(), { signal, since });
+    // Each repetition restarts the hold time, so it counts from this moment.
+    const { answer, deadline } = await this.sendWithHold(this.terms.holdMs, (hold) =>
+      lease.send('PUT', `/locks/${this.number}`, { ...this.#parameters(), ...hold }, { signal, since }),
+    );
+    this.hold = deadline;
     this.#noteAnswer();
     this.#retryEnd = undefined;
     this.#hasWarned = false;
-    if (answer.state === 'waiting') return Math.max(Math.min(this.#leftMs(), MAX_PAUSE_MS), MIN_PAUSE_MS);
+    if (answer.state === 'waiting') {
+      this.#queued = answer;
+      return Math.max(Math.min(this.#leftMs(), MAX_PAUSE_MS), MIN_PAUSE_MS);
+    }
     if (answer.state !== 'held') throw new RefusedError(`unexpected response: ${quote(answer)}`);
     // After a suspension or a slow failover, the answer may be too old to leave time for a renewal.
     if (this.isOvertaken || lease.validity.end.remainingMs <= lease.ttlMs / 3) return 0;
@@ -147,12 +174,6 @@ class Request extends Claim {
     lease.held.set(this.number, this);
     lease.keeper?.tickWithin(this.hold.remainingMs);
     return { lease, answer };
-  }
-
-  /** The name from which the server learns which callbacks wait for this request. */
-  get owner() {
-    const { owner } = this.terms;
-    return this.#suspicion ? owner.slice(owner.lastIndexOf(':') + 1) : owner;
   }
 
   #leftMs() {
@@ -189,6 +210,7 @@ class Request extends Claim {
       if (error.reason === 'timed-out' && this.#suspicion) {
         if (this.#waitEnd.remainingMs <= this.#suspicion.end.remainingMs) throw this.#suspicion.error;
         this.#suspicion = undefined;
+        this.owner = this.terms.owner;
         return 0;
       }
       if (error.reason === 'busy' && this.#followsOrphans && !this.#releasesOrphans) {
@@ -212,6 +234,7 @@ class Request extends Claim {
     if (this.#hasEnduredDeadlock || deadlockAfterMs === 0) throw error;
     this.#hasEnduredDeadlock = true;
     this.#suspicion = { error, end: new Deadline(deadlockAfterMs) };
+    this.owner = this.owner.slice(this.owner.lastIndexOf(':') + 1);
     return 0;
   }
 
@@ -229,7 +252,8 @@ class Request extends Claim {
       this.#quietEnd = began.plus(failure.type ? this.service.timeoutMs : QUIET_MS);
     }
     const searchMs = this.#hasReachedServer ? Infinity : this.#searchEnd.remainingMs;
-    const remainingMs = Math.max(this.#retryEnd.remainingMs, Math.min(this.#waitEnd.remainingMs, searchMs));
+    const patienceMs = this.terms.jobWait?.patienceMs ?? Math.min(this.#waitEnd.remainingMs, searchMs);
+    const remainingMs = Math.max(this.#retryEnd.remainingMs, patienceMs);
     if (remainingMs <= 0) throw new UnavailableError(failure.message, failure);
     if (failure instanceof UnavailableError && this.#quietEnd?.passed) this.#warn(failure, remainingMs);
     return backoffMs(this.#failures++);

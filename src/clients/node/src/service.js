@@ -1,8 +1,9 @@
 'use strict';
 
-const { FlomdError } = require('./errors.js');
+const { FlomdError, LockLostError } = require('./errors.js');
 const { Keeper } = require('./keeper.js');
 const { Lease } = require('./lease.js');
+const { timeInPeriod } = require('./period.js');
 const { Releaser } = require('./releaser.js');
 const { duration } = require('./time.js');
 
@@ -11,71 +12,120 @@ const { duration } = require('./time.js');
  * @import { SendOptions, Transport } from './transport.js'
  */
 
-/** What the locks of one client share. It owns the lease, and replaces it when it has ended or was given up. */
+const DEFAULT_TTL_MS = 30_000;
+// This lets a job survive a crash and prompt restart of the server.
+const DEFAULT_JOB_TTL_MS = 120_000;
+
+/**
+ * What the locks of one client share. It owns the leases, and replaces each when it has ended or was given up. Unless
+ * the application states a TTL, jobs have a second lease with a longer one.
+ */
 class Service {
-  /** @type {Lease | undefined} */
-  #lease;
-  /** @type {Promise<Lease> | undefined} */
-  #opening;
+  /** @type {Map<number, Lease>} by their TTLs */
+  #leases = new Map();
+  /** @type {Map<number, Promise<Lease>>} */
+  #openings = new Map();
   /** @type {Promise<void> | undefined} */
   #probing;
   /** @type {Map<string, Promise<unknown>>} */
   #turns = new Map();
   releaser = new Releaser();
-  /** How long another caller of a scheduled job may take from its grant to its attempt. */
-  attemptStartMs = 5000;
+  /** The calendar of scheduled jobs. */
+  timeInPeriod = timeInPeriod;
   /** Whether an unhandled error of a scheduled job fails the process. It must not fail a test that provokes one. */
   setsExitStatus = true;
+  #ttlMs;
+  #jobTtlMs;
   #name;
   #attaches;
 
   /**
    * @param {Transport} transport
-   * @param {{ ttlMs: number, timeoutMs: number, searchMs: number, name: string, crashDetection: boolean }} options
+   * @param {{ ttlMs?: number, timeoutMs: number, searchMs: number, name: string, crashDetection: boolean }} options
    */
   constructor(transport, { ttlMs, timeoutMs, searchMs, name, crashDetection }) {
     this.transport = transport;
-    this.ttlMs = ttlMs;
+    this.#ttlMs = ttlMs ?? DEFAULT_TTL_MS;
+    this.#jobTtlMs = ttlMs ?? DEFAULT_JOB_TTL_MS;
     this.timeoutMs = timeoutMs;
     this.searchMs = searchMs;
     this.#name = name;
     this.#attaches = crashDetection;
   }
 
-  get lease() {
-    return this.#lease;
+  get leases() {
+    return [...this.#leases.values()];
+  }
+
+  get hasOrphans() {
+    return this.releaser.hasWork || this.leases.some(({ orphans }) => orphans.size > 0);
+  }
+
+  /**
+   * Chooses the lease of a request. A caller that holds a lock stays on that lock's lease.
+   *
+   * @param {Claim} claim
+   * @param {boolean} isJob
+   */
+  ttlFor(claim, isJob) {
+    const [usual, other] = isJob ? [this.#jobTtlMs, this.#ttlMs] : [this.#ttlMs, this.#jobTtlMs];
+    return other !== usual && this.#leases.get(other)?.isHeldByCallerOf(claim) ? other : usual;
+  }
+
+  /**
+   * Sends the releases that no server has confirmed.
+   *
+   * @param {SendOptions} options
+   */
+  async deliver(options) {
+    for (const lease of this.leases) {
+      await lease.deliver(options).catch((error) => {
+        // A loss means that the lease has ended, and its locks with it.
+        if (!(error instanceof LockLostError)) throw error;
+      });
+    }
+    await this.releaser.deliver(options);
   }
 
   /**
    * Gives the claim a number in a lease that is being renewed.
    *
    * @param {Claim} claim
+   * @param {number} ttlMs
    * @param {number} since
    */
-  async register(claim, since) {
-    const before = this.#lease;
-    const lease = before?.isUsable ? before : await (this.#opening ??= this.#open(since));
+  async register(claim, ttlMs, since) {
+    const before = this.#leases.get(ttlMs);
+    const lease = before?.isUsable ? before : await (this.#openings.get(ttlMs) ?? this.#open(ttlMs, since));
     claim.number = ++lease.lastNumber;
     lease.waiting.set(claim.number, claim);
     await (lease.keeper ??= new Keeper(lease, this.#attaches)).started;
     return { lease, isNew: lease !== before };
   }
 
-  /** @param {number} since */
-  async #open(since) {
-    try {
-      this.#lease = await this.#newLease({ since });
-      this.releaser.wake();
-      return this.#lease;
-    } finally {
-      this.#opening = undefined;
-    }
+  /**
+   * @param {number} ttlMs
+   * @param {number} since
+   */
+  #open(ttlMs, since) {
+    const opening = this.#newLease(ttlMs, { since })
+      .then((lease) => {
+        this.#leases.set(ttlMs, lease);
+        this.releaser.wake();
+        return lease;
+      })
+      .finally(() => this.#openings.delete(ttlMs));
+    this.#openings.set(ttlMs, opening);
+    return opening;
   }
 
-  /** @param {SendOptions} options */
-  async #newLease(options) {
-    const lease = new Lease(this.transport, this.ttlMs, this.releaser);
-    await lease.send('POST', '', { ttl: duration(this.ttlMs), name: this.#name }, options);
+  /**
+   * @param {number} ttlMs
+   * @param {SendOptions} options
+   */
+  async #newLease(ttlMs, options) {
+    const lease = new Lease(this.transport, ttlMs, this.releaser);
+    await lease.send('POST', '', { ttl: duration(ttlMs), name: this.#name }, options);
     return lease;
   }
 
@@ -92,7 +142,7 @@ class Service {
 
   async #sendProbe() {
     try {
-      await this.#newLease({ urgent: true });
+      await this.#newLease(this.#ttlMs, { urgent: true });
     } catch (error) {
       // The transport records the outcome.
       if (!(error instanceof FlomdError)) throw error;
@@ -119,4 +169,5 @@ class Service {
   }
 }
 
+exports.DEFAULT_TTL_MS = DEFAULT_TTL_MS;
 exports.Service = Service;

@@ -14,6 +14,8 @@ export class FakeClient extends Client {
   revoke(name: string): void;
   /** Begins a new period for all scheduled jobs. Nothing else does, because this client has no calendar. */
   nextPeriod(): void;
+  /** Forgets the ended attempts of all scheduled jobs. Under Jest, that happens before each test by itself. */
+  reset(): void;
   /** Returns the outcome of each attempt of a scheduled job, oldest first. */
   outcomes(name: string): ('running' | 'succeeded' | 'failed' | 'lost')[];
 }

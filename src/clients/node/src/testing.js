@@ -19,11 +19,13 @@ class FakeClient extends Client {
   /** @param {{ name?: string, maxOutageWaiters?: number }} [options] */
   constructor({ name = describeProcess(), maxOutageWaiters, ...unknown } = {}) {
     rejectUnknown(unknown);
-    const table = new MemoryTransport(name, (number) => service.lease?.waiting.get(number)?.wake());
+    const table = new MemoryTransport(name, ({ secret, number }) =>
+      leaseOf(service, secret)?.waiting.get(number)?.wake(),
+    );
     table.outage = new Outage(maxOutageWaiters);
     /** @type {Service} */
-    const service = new Service(table, { ttlMs: 30_000, timeoutMs: 10_000, searchMs: 0, name, crashDetection: false });
-    service.attemptStartMs = 200;
+    const service = new Service(table, { timeoutMs: 10_000, searchMs: 0, name, crashDetection: false });
+    service.timeInPeriod = (job) => table.jobs.timeInPeriod(job);
     service.setsExitStatus = false;
     super(undefined, { [SERVICE]: service });
     this.#table = table;
@@ -46,18 +48,30 @@ class FakeClient extends Client {
 
   /** @param {string} name */
   revoke(name) {
-    for (const number of this.#table.revoke(name))
-      this.#service.lease?.lose(number, 'revoked', 'the test has revoked it');
+    for (const { secret, number } of this.#table.revoke(name))
+      leaseOf(this.#service, secret)?.lose(number, 'revoked', 'the test has revoked it');
   }
 
   nextPeriod() {
     this.#table.jobs.period++;
   }
 
+  reset() {
+    this.#table.reset();
+  }
+
   /** @param {string} name */
   outcomes(name) {
     return this.#table.outcomes(name);
   }
+}
+
+/**
+ * @param {Service} service
+ * @param {string} secret
+ */
+function leaseOf(service, secret) {
+  return service.leases.find((lease) => lease.secret === secret);
 }
 
 exports.FakeClient = FakeClient;

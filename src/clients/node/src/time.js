@@ -8,7 +8,7 @@ const { runInNewContext } = require('./builtins.js').vm;
 /** @type {{ monotonic: () => number, wall: () => number }} */
 const clocks = { monotonic: performance.now.bind(performance), wall: runInNewContext('Date.now') };
 
-// The client gives up its lock this part of the TTL before the server does.
+// The client gives up its lock this part of the TTL or the hold time, whichever is shorter, before the server does.
 const SAFETY_MARGIN = 1 / 5;
 // A timer that is late by this much shows that the event loop was blocked.
 const BLOCKED_MS = 500;

@@ -118,7 +118,7 @@ const jobs = {
   async extend() {
     await client.withLock(name, { holdMs: 8000, reason: 'backup' }, async ({ extend }) => {
       await extend(600_000);
-      await sleep(8000);
+      await sleep(10_000);
       assert.deepEqual(await client.holder(name), { resource: name, client: 'the program', reason: 'backup' });
     });
     await assert.rejects(

@@ -129,7 +129,7 @@ def extend() -> None:
     assert client.lock(name).holder() is None
     with client.lock(name, hold=8, reason="backup") as held:
         held.extend(600)
-        time.sleep(8)
+        time.sleep(10)
         assert client.lock(name).holder() == flomd.Holder(name, "the program", "backup")
     with client.lock(name, shared=True) as held, raises(ValueError, "no hold time"):
         assert client.lock(name, shared=True).holder() is None

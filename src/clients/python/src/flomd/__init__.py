@@ -12,9 +12,9 @@ from ._errors import (
     UnavailableError,
 )
 from ._held import HeldLock
-from ._job_call import job_lock
 from ._lock import Lock, LockOptions
 from ._once import OncePer
+from ._running import job_lock
 
 __all__ = [
     "Client",

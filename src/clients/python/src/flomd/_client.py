@@ -33,7 +33,8 @@ class Client:
         url: One URL, or several as a list or separated by commas. Defaults to ``$FLOM_URL``, then to this host.
         token: The bearer token, or a function that returns the current one. Defaults to ``$FLOM_TOKEN``.
         ca_file: A PEM file with the certificate authorities to trust. Defaults to ``$FLOM_CA_FILE``.
-        ttl: Seconds after which the server frees the locks of a client that has fallen silent.
+        ttl: Seconds after which the server frees the locks of a client that has fallen silent. By default that is
+            30 seconds, and 2 minutes for a scheduled job and the locks that it takes.
         timeout: Seconds for which a request is repeated if no server answers. By default that is 10 seconds, and a
             request that may wait for its lock also waits for a server, for at most 6 minutes.
         name: How others see this client. Defaults to ``user@host program[pid]``.
@@ -54,7 +55,7 @@ class Client:
         *,
         token: str | Callable[[], str] | None = None,
         ca_file: str | os.PathLike[str] | None = None,
-        ttl: float = 30,
+        ttl: float | None = None,
         timeout: float | None = None,
         name: str | None = None,
         stop_time: float = DEFAULT_STOP_TIME,
@@ -64,7 +65,7 @@ class Client:
         require_limit(max_outage_waiters)
         search_time = DEFAULT_SEARCH_TIME if timeout is None else 0
         timeout = DEFAULT_TIMEOUT if timeout is None else timeout
-        if not (0 < ttl < math.inf and timeout > 0):
+        if not ((ttl is None or 0 < ttl < math.inf) and timeout > 0):
             raise ValueError(f"ttl and timeout must be positive numbers of seconds, not {ttl!r} and {timeout!r}")
         if not 0 <= stop_time <= MAX_STOP_TIME:
             raise ValueError(f"stop_time must be between 0 and {MAX_STOP_TIME} seconds, not {stop_time!r}")
@@ -124,9 +125,9 @@ class Client:
     ) -> OncePer:
         """Return a decorator for a job that runs once in each period, however many processes call it.
 
-        A call returns None if the run is under way or has succeeded. An exception or a cancellation is a failure,
-        after which calls raise JobFailedError. ``hold``, ``reason`` and ``on_lost`` are those of LockOptions. Needs
-        flomd 1.3.0.
+        A call returns None if the run has succeeded, or is under way and no ``wait`` is given. An exception or a
+        cancellation is a failure, after which calls raise JobFailedError. ``hold``, ``reason`` and ``on_lost`` are
+        those of LockOptions. Needs flomd 1.3.0.
 
         Args:
             name: The name of the job and of its lock.
@@ -135,9 +136,11 @@ class Client:
             run_id: Identifies the run instead of the period. A function receives the arguments of each call.
             retries: How many failed or lost attempts at the run may precede that of a call.
             overdue_after: Seconds from a success until the job is overdue. Defaults to one and a half periods.
-            wait: Seconds for which an earlier run or another holder may keep a due run from starting. Defaults to 5.
+            wait: Seconds for which a due run waits for its lock before it raises LockBusyError. Defaults to 60. If it
+                is given, a call also waits for a run that is under way, and acts on its outcome.
         """
-        lock = self.lock(name, wait=0, hold=hold, reason=reason, on_lost=on_lost)
+        # A call ends its wait by itself, because time in which no server answers does not count.
+        lock = self.lock(name, wait=0 if wait == 0 else None, hold=hold, reason=reason, on_lost=on_lost)
         return OncePer(self._service, lock, name, period, timezone, run_id, retries, overdue_after, wait)
 
 

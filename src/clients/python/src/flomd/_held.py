@@ -12,7 +12,7 @@ from ._errors import LockLostError, UnavailableError
 from ._exit import await_at_exit
 from ._http import Json
 from ._request import Request
-from ._support import Deadline, duration, log, monotonic, pauses
+from ._support import Deadline, log, monotonic, pauses
 
 
 class HeldLock:
@@ -105,7 +105,6 @@ class HeldLock:
         if not 0 < hold < math.inf:
             raise ValueError(f"hold must be a positive number of seconds, not {hold!r}")
         self.check()
-        deadline = request.hold_deadline(hold)
         timeout = Deadline(request.service.timeout - (monotonic() - since))
         search = Deadline(request.service.search_time)
 
@@ -113,8 +112,12 @@ class HeldLock:
             self.check()
             return not timeout.passed() or (self._lease.validity.is_promised() and not search.passed())
 
+        def send(parameters: Json) -> Json:
+            return self._send("PUT", {**request.terms.resource, **parameters}, since, may_retry)
+
+        deadline = request.hold
         try:
-            self._send("PUT", {**request.terms.resource, "hold": duration(hold)}, since, may_retry)
+            _, deadline = request.send_with_hold(hold, send)
         except LockLostError as error:
             self._lease.lose(request.number, str(error.reason), str(error), error.detail)
         self.check()

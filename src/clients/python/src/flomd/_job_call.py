@@ -4,32 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import contextvars
 import time
 from collections.abc import Awaitable, Callable, Iterator
 
 from ._blocks import continue_block
-from ._errors import FlomdError, JobFailedError, LockBusyError, LockLostError, RefusedError, UnavailableError
+from ._errors import FlomdError, LockBusyError, LockLostError, UnavailableError
 from ._held import HeldLock
 from ._job_messages import JobMessages
+from ._job_wait import JobLock, JobWait, SkippedError
 from ._lock import Lock
-from ._support import log, pauses
+from ._running import running
+from ._support import pauses
 
 # The exit status that is recorded for work that has raised an exception.
 RAISED = 1
-
-_job_lock: contextvars.ContextVar[HeldLock] = contextvars.ContextVar("flomd_job_lock")
-
-
-def job_lock() -> HeldLock:
-    """Return the lock of the innermost function with once_per() that this thread or task is running.
-
-    Raises:
-        RuntimeError: No such function is running here.
-    """
-    if held := _job_lock.get(None):
-        return held
-    raise RuntimeError("this thread or task is not running a job; call job_lock() inside the function with once_per()")
 
 
 class JobCall:
@@ -39,11 +27,9 @@ class JobCall:
     """
 
     def __init__(self, lock: Lock, wait: float | None, messages: JobMessages) -> None:
-        self._lock = lock
-        self._wait = messages.service.attempt_start_time if wait is None else wait
+        self._wait = JobWait(messages, wait)
+        self._lock = JobLock(lock, self._wait)
         self._messages = messages
-        self._busy: LockBusyError | None = None
-        self._busy_time = 0.0
         self._backoff = pauses()
         self._is_settled = False
 
@@ -51,12 +37,14 @@ class JobCall:
         result = None
         while not self._messages.lease:
             self._messages.send("check")
-            if not self._is_due():
+            if not self._wait.is_due():
                 break
             try:
                 with self._lock as held:
                     if self._begin(held):
                         result = self._attempt(held, work)
+            except SkippedError:
+                break
             except FlomdError as error:
                 time.sleep(self._recover(error))
         return result
@@ -65,12 +53,14 @@ class JobCall:
         result = None
         while not self._messages.lease:
             await self._messages.send_async("check")
-            if not self._is_due():
+            if not self._wait.is_due():
                 break
             try:
                 async with self._lock as held:
                     if await self._begin_async(held):
                         result = await self._attempt_async(held, work)
+            except SkippedError:
+                break
             except FlomdError as error:
                 await asyncio.sleep(self._recover(error))
         return result
@@ -100,7 +90,7 @@ class JobCall:
     def _attempt(self, held: HeldLock, work: Callable[[], object]) -> object:
         status, is_patient = RAISED, True
         try:
-            with _running(held):
+            with running(held):
                 result, status = work(), 0
             return result
         except BaseException as error:
@@ -115,7 +105,7 @@ class JobCall:
     async def _attempt_async(self, held: HeldLock, work: Callable[[], Awaitable[object]]) -> object:
         try:
             # gather() passes a cancellation on to the work, and then raises it even if the work has swallowed it.
-            with _running(held):
+            with running(held):
                 (result,) = await asyncio.gather(continue_block(work))
         except (Exception, asyncio.CancelledError, KeyboardInterrupt, SystemExit) as error:
             await self._end_async(held, RAISED, isinstance(error, Exception))
@@ -137,44 +127,14 @@ class JobCall:
             with self._messages.ensuring(held._request.number, "end", status) if is_held else contextlib.nullcontext():
                 yield is_held
 
-    def _is_due(self) -> bool:
-        may_wait = self._busy_time < self._wait
-        # After an outage, a question can overtake the report of an earlier run that has ended.
-        if may_wait and self._messages.answer.get("state") == "overrun":
-            return True
-        if self._state() != "due":
-            return False
-        if may_wait or not self._busy:
-            return True
-        log.warning("%s, but this call is skipped because %s; set wait to wait longer", self._describe(), self._busy)
-        return False
-
     def _has_begun(self, held: HeldLock) -> bool:
-        state = self._state()
+        state = self._messages.state()
         if state == "due":
             raise held._request.lost_error("revoked", "the server no longer had it when the job was about to start")
         self._is_settled = state != "started"
         if not self._is_settled:
             held.check()
         return not self._is_settled
-
-    def _state(self) -> str:
-        """Return the state in the latest answer, unless it is an error."""
-        answer = self._messages.answer
-        state, problem = str(answer.get("state")), {"reason": answer.get("state"), "detail": answer.get("detail")}
-        if state == "failed":
-            raise JobFailedError(f"{self._describe()}; another attempt needs more retries", problem)
-        if state == "overrun":
-            raise JobFailedError(f"{self._describe()}, so the run for {answer['run']} cannot start", problem)
-        if state == "late":
-            raise UnavailableError(self._describe(), problem)
-        if state in ("running", "succeeded"):
-            log.debug("skipped %s", self._describe())
-        elif state not in ("due", "started"):
-            raise RefusedError(f"unexpected response: {answer!r}")
-        if "warning" in answer:
-            log.warning("%s; %s", self._describe(), answer["warning"])
-        return state
 
     def _recover(self, error: FlomdError) -> float:
         """Return the pause before the call goes on, or raise the error."""
@@ -183,26 +143,13 @@ class JobCall:
             if self._is_settled and isinstance(error, LockLostError):
                 return 0
             raise error
-        pause = next(self._backoff)
         if isinstance(error, LockBusyError):
-            self._busy, self._busy_time = error, self._busy_time + pause
-        elif not (isinstance(error, UnavailableError) and self._messages.search_left() > 0):
+            self._wait.refusal = error
+            return 0
+        if not (isinstance(error, UnavailableError) and self._messages.search_left() > 0):
             raise error
-        return pause
-
-    def _describe(self) -> str:
-        answer = self._messages.answer
-        holder = f" ({answer['holder']!r})" if "holder" in answer else ""
-        return f"the job {self._messages.label}: {answer['detail']}{holder}"
-
-
-@contextlib.contextmanager
-def _running(held: HeldLock) -> Iterator[None]:
-    outer = _job_lock.set(held)
-    try:
-        yield
-    finally:
-        _job_lock.reset(outer)
+        self._wait.suspend()
+        return next(self._backoff)
 
 
 @contextlib.contextmanager

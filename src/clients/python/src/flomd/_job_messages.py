@@ -10,7 +10,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 
-from ._errors import FlomdError, UnavailableError
+from ._errors import FlomdError, JobFailedError, RefusedError, UnavailableError
 from ._http import Json
 from ._lease import Lease, Report
 from ._request import QUIET_TIME
@@ -34,13 +34,35 @@ class JobMessages:
         self.label = repr(parameters["resource"])
         self.lease: Lease | None = None
         self.answer: Json = {}
-        self._parameters = {**parameters, "call": secrets.randbits(63)}
-        self._began = monotonic()
+        self.parameters = {**parameters, "call": secrets.randbits(63)}
+        self._began = self._search_began = monotonic()
 
     def search_left(self) -> float:
         """Return how much longer the call may wait for a server before it has the lock, or during an exit."""
         limit = max(self.service.timeout, self.service.search_time)
-        return self._began + (min(limit, EXIT_SEARCH_TIME) if _is_exiting() else limit) - monotonic()
+        end = self._search_began + limit
+        return (min(end, self._began + EXIT_SEARCH_TIME) if is_exiting() else end) - monotonic()
+
+    def restart_search(self) -> None:
+        self._search_began = monotonic()
+
+    def state(self) -> str:
+        """Return the state in the latest answer, unless it is an error."""
+        answer = self.answer
+        state, problem = str(answer.get("state")), {"reason": answer.get("state"), "detail": answer.get("detail")}
+        if state == "failed":
+            raise JobFailedError(f"{self._describe()}; another attempt needs more retries", problem)
+        if state == "overrun":
+            raise JobFailedError(f"{self._describe()}, so the run for {answer['run']} cannot start", problem)
+        if state == "late":
+            raise UnavailableError(self._describe(), problem)
+        if state in ("running", "succeeded"):
+            log.debug("%s", self._describe())
+        elif state not in ("due", "started"):
+            raise RefusedError(f"unexpected response: {answer!r}")
+        if "warning" in answer:
+            log.warning("%s; %s", self._describe(), answer["warning"])
+        return state
 
     def send(self, step: str, status: int | None = None, is_patient: bool = True) -> None:
         attempt, backoff = self._attempts(step, status, is_patient), pauses()
@@ -73,7 +95,7 @@ class JobMessages:
 
         def send_later(since: float | None) -> None:
             try:
-                self._send_once(step, status, since)
+                self.send_once(step, status, since)
             except FlomdError as error:
                 if not is_final(error):
                     raise UnavailableError(str(error)) from None
@@ -90,15 +112,19 @@ class JobMessages:
                 return
         reports.pop(number, None)
 
+    def _describe(self) -> str:
+        holder = f" ({self.answer['holder']!r})" if "holder" in self.answer else ""
+        return f"the job {self.label}: {self.answer['detail']}{holder}"
+
     def _describe_outcome(self) -> str:
         return f"the job {self.label}: the outcome of the run for {self.answer['run']}"
 
     def _retry_end(self, lease: Lease) -> Deadline:
         return Deadline(max(self.service.timeout, self.service.search_time, lease.validity.end.remaining()))
 
-    def _send_once(self, step: str, status: int | None, since: float | None) -> None:
+    def send_once(self, step: str, status: int | None, since: float | None) -> None:
         secret = self.lease.secret if self.lease else secrets.token_urlsafe(24)
-        parameters = {**self._parameters, "elapsed": duration(monotonic() - self._began), "status": status}
+        parameters = {**self.parameters, "elapsed": duration(monotonic() - self._began), "status": status}
         self.answer = self.service.transport.send("POST", f"/job/{step}", secret, parameters, since)
 
     def _attempts(self, step: str, status: int | None, is_patient: bool) -> Callable[[float], bool]:
@@ -110,13 +136,13 @@ class JobMessages:
             # An only attempt is made even if the message before it in the lane has just failed.
             since = since if is_patient else monotonic()
             try:
-                self._send_once(step, status, since)
+                self.send_once(step, status, since)
                 return True
             except UnavailableError as error:
-                left = end.remaining() if end and not _is_exiting() else self.search_left()
+                left = end.remaining() if end and not is_exiting() else self.search_left()
                 if not (is_patient and left > 0):
                     raise
-                is_excused = service.lease and service.lease.validity.excuses_outage()
+                is_excused = any(own.validity.excuses_outage() for own in service.leases())
                 if quiet_end.passed() and not is_excused and service.transport.outage.claim_warning():
                     log.warning(
                         "the job %s is waiting: %s; retrying for up to %d s more", self.label, error, math.ceil(left)
@@ -126,6 +152,6 @@ class JobMessages:
         return attempt
 
 
-def _is_exiting() -> bool:
+def is_exiting() -> bool:
     """An exiting interpreter waits for the threads of a scheduler, and has no public way to say that it is exiting."""
     return getattr(threading, "_SHUTTING_DOWN", False)

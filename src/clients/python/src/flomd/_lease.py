@@ -12,7 +12,7 @@ from typing import NamedTuple, Protocol
 from ._errors import LockLostError
 from ._http import Json, Transport
 from ._statements import Statement, unknown_statement
-from ._support import Deadline, Signal
+from ._support import Deadline, Signal, current_actor
 from ._validity import Validity
 
 NEVER = Deadline(math.inf)
@@ -27,13 +27,18 @@ class Claim:
         wake: Makes a waiting caller repeat its request. It must not block.
         interrupt: Stops the holder after a loss. It must not block.
         hold: When the lock expires.
+        owner: The name from which the server learns which blocks wait for the request.
+        actor: The task or thread that has made the request.
+        wakes: Counts the calls of ``wake`` by the lease.
     """
 
-    def __init__(self, label: str, on_lost: Callable[[LockLostError], object] | None) -> None:
+    def __init__(self, label: str, owner: str, on_lost: Callable[[LockLostError], object] | None) -> None:
         self.label = label
+        self.owner = owner
+        self.actor = current_actor()
         self.on_lost = on_lost
         self.lease: Lease | None = None
-        self.number = 0
+        self.number = self.wakes = 0
         self.wake: Callable[[], object] = _nothing
         self.interrupt: Callable[[], object] = _nothing
         self.statement: Statement = unknown_statement
@@ -198,6 +203,12 @@ class Lease:
             self.changed.set()
         return True
 
+    def is_held_by_caller_of(self, claim: Claim) -> bool:
+        """Return whether the request's thread or task, or a block around it, holds a lock of this lease."""
+        return any(
+            own.actor() is claim.actor() or claim.owner.startswith(f"{own.owner}:") for own in list(self.held.values())
+        )
+
     def remove(self, number: int) -> None:
         with self.mutex:
             for claims in (self.waiting, self.held, self.stopping):
@@ -264,6 +275,7 @@ class Lease:
 
     def wake(self, number: int) -> None:
         if claim := self.waiting.get(number):
+            claim.wakes += 1
             _call(claim.wake)
 
     def end(self, detail: str | None) -> None:

@@ -11,9 +11,14 @@ from urllib.parse import quote
 
 from ._errors import FlomdError, error_of
 from ._http import Json, Server, Transport
-from ._memory_jobs import MemoryJobs
+from ._memory_jobs import MemoryJobs, invalid
 from ._outage import Outage
 from ._support import Deadline
+
+MAX_REASON_LENGTH = 200
+
+# The secret of a lease, and the number of a request in it.
+Key = tuple[str, int]
 
 
 @dataclass(eq=False)
@@ -36,15 +41,16 @@ class _Entry:
 
 
 class MemoryTransport(Transport):
-    """Keeps the client's requests by their numbers, and the locks of other clients by their names."""
+    """Keeps the client's requests by their keys, and the locks of other clients by their names."""
 
-    def __init__(self, wake: Callable[[int], object]) -> None:
+    def __init__(self, wake: Callable[[Key], object]) -> None:
         super().__init__([Server("http://memory.invalid", None)], None, 1, Outage(), 0)
         self._wake = wake
-        self._entries: dict[int | str, _Entry] = {}
-        self._jobs = MemoryJobs()
+        self._entries: dict[Key | str, _Entry] = {}
+        self.jobs = MemoryJobs()
         self._mutex = threading.RLock()
-        self._client = self._secret = ""
+        self._client = ""
+        self._secrets: dict[str, str] = {}
         self._last_token = 0
 
     def headers(self, secret: str, promise: int | None) -> str:
@@ -63,20 +69,22 @@ class MemoryTransport(Transport):
                 return {"holder": self._holder(self._entry_of(given))}
             if path.startswith("/job/"):
                 return self._tell_job(path.removeprefix("/job/"), given)
-            if method != "POST" and secret != self._secret:
+            if method == "POST":
+                # The table has one lease for each TTL, so a new one makes the previous one expire.
+                self._expire(self._secrets.get(given["ttl"]))
+                self._client, self._secrets[given["ttl"]] = given["name"], secret
+            elif secret not in self._secrets.values():
                 raise error_of({"type": "lease-over", "detail": "the lease has expired"})
-            if not path and method != "PUT":
-                # The table has one lease, so a new one makes the previous one expire.
-                self._secret = secret
-                self._entries = {key: entry for key, entry in self._entries.items() if isinstance(key, str)}
+            if not path and method == "DELETE":
+                self._expire(secret)
             if not path:
-                self._client = given.get("name", self._client)
-                held = [key for key, entry in self._entries.items() if entry.token]
-                return {"held": held, "waiting": list(self._entries.keys() - held)}
-            number = int(path.rpartition("/")[2])
+                own = {key[1]: entry for key, entry in self._entries.items() if key[0] == secret}
+                held = [number for number, entry in own.items() if entry.token]
+                return {"held": held, "waiting": list(own.keys() - held)}
+            key = secret, int(path.rpartition("/")[2])
             if method == "PUT":
-                return self._acquire(number, given)
-            self._entries.pop(number, None)
+                return self._acquire(key, given)
+            self._entries.pop(key, None)
             self._advance()
             return {"state": "free"}
 
@@ -94,35 +102,45 @@ class MemoryTransport(Transport):
                 raise ValueError(f"the lock {text!r} was not made busy")
             self._advance()
 
-    def revoke(self, text: str) -> list[int]:
+    def revoke(self, text: str) -> list[Key]:
         with self._mutex:
             held = [key for key, entry in self._entries.items() if entry.token and _name_of(text) in entry.names]
-            numbers = [key for key in held if isinstance(key, int)]
-            if not numbers:
+            keys = [key for key in held if isinstance(key, tuple)]
+            if not keys:
                 raise ValueError(f"this client does not hold the lock {text!r}")
-            for number in numbers:
-                del self._entries[number]
-            return numbers
+            for key in keys:
+                del self._entries[key]
+            return keys
 
     def next_period(self) -> None:
         with self._mutex:
-            self._jobs.period += 1
+            self.jobs.period += 1
+
+    def reset(self) -> None:
+        with self._mutex:
+            self._advance()
+            self.jobs.reset()
 
     def outcomes(self, text: str) -> list[str]:
         with self._mutex:
             self._advance()
-            return self._jobs.outcomes(_name_of(text))
+            return self.jobs.outcomes(_name_of(text))
+
+    def _expire(self, secret: str | None) -> None:
+        self._entries = {key: entry for key, entry in self._entries.items() if key[0] != secret}
 
     def _tell_job(self, step: str, given: Json) -> Json:
         name = _name_of(given["resource"])
         lock = next((entry for entry in self._entries.values() if entry.token and name in entry.names), None)
-        return self._jobs.answer(step, name, given, lambda: lock in self._entries.values())
+        return self.jobs.answer(step, name, given, lambda: lock in self._entries.values())
 
-    def _acquire(self, number: int, given: Json) -> Json:
-        if number not in self._entries:
-            self._entries[number] = self._entry_of(given)
+    def _acquire(self, key: Key, given: Json) -> Json:
+        if _seconds(given.get("hold")) <= 0:
+            raise invalid("hold", given["hold"], "at least 1ms")
+        if key not in self._entries:
+            self._entries[key] = self._entry_of(given)
             self._advance()
-        entry = self._entries[number]
+        entry = self._entries[key]
         if entry.token:
             entry.end = entry.end.or_later(Deadline(_seconds(given.get("hold"))))
             return {"state": "held", "token": entry.token}
@@ -131,13 +149,15 @@ class MemoryTransport(Transport):
         elif self._waits_for(entry, entry, set()):
             reason = "deadlock"
         else:
-            return {"state": "waiting"}
-        del self._entries[number]
+            return {"state": "waiting", "holder": self._holder(entry)}
+        del self._entries[key]
         raise self._refusal(entry, reason)
 
     def _entry_of(self, given: Json) -> _Entry:
         if given["kind"] != "lock" or "keep" in given or given.get("priority"):
             raise NotImplementedError("a FakeClient has no semaphores, pools, keep times or priorities; use a server")
+        if "reason" in given and (not str(given["reason"]).strip() or len(str(given["reason"])) > MAX_REASON_LENGTH):
+            raise invalid("reason", given["reason"], f"1 to {MAX_REASON_LENGTH} characters")
         names = [_name_of(text) for text in given["resource"]]
         entry = _Entry(names, self._client, given.get("reason"), given["mode"] == "PR", given.get("owner", ""))
         entry.hold, entry.end = _seconds(given.get("hold")), Deadline(_seconds(given.get("wait")))
@@ -147,10 +167,10 @@ class MemoryTransport(Transport):
         """End the locks whose hold time is over, and grant what is free in the order of the requests."""
         self._entries = {key: entry for key, entry in self._entries.items() if not (entry.token and entry.end.passed())}
         for key, entry in self._entries.items():
-            if not entry.token and not self._blockers(entry):
+            if isinstance(key, tuple) and not entry.token and not self._blockers(entry):
                 self._last_token += 1
                 entry.token, entry.end = self._last_token, Deadline(entry.hold)
-                self._wake(int(key))
+                self._wake(key)
 
     def _blockers(self, entry: _Entry) -> list[_Entry]:
         return [other for other in self._entries.values() if other.blocked_name(entry)]

@@ -14,6 +14,7 @@ from ._http import Json
 from ._job_call import JobCall
 from ._job_messages import JobMessages
 from ._lock import Lock
+from ._period import EARLY_TIME
 from ._service import Service
 from ._support import duration, wall_clock
 
@@ -25,8 +26,6 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 MAX_RETRIES = 100
-# The server counts a call for a moment this much later, because schedulers can fire early.
-EARLY_TIME = 5
 
 
 class OncePer:

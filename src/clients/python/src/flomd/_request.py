@@ -11,6 +11,7 @@ from ._errors import FlomdError, LockBusyError, LockLostError, RefusedError, Una
 from ._http import Json
 from ._lease import NEVER, Claim, Lease
 from ._outage import MAX_SHORT_WAIT
+from ._running import ttl_of_running_job
 from ._service import Service
 from ._support import SAFETY_MARGIN, Deadline, Signal, duration, log, monotonic, pauses
 
@@ -35,12 +36,12 @@ class Terms(NamedTuple):
 class Request(Claim):
     """Sends the request, and repeats it whenever it is woken. Only a response grants the lock, never an event."""
 
-    def __init__(self, service: Service, terms: Terms, owner: str) -> None:
-        super().__init__(terms.label, terms.on_lost)
+    def __init__(self, service: Service, terms: Terms, owner: str, is_job: bool = False) -> None:
+        super().__init__(terms.label, owner, terms.on_lost)
         self.service = service
         self.terms = terms
         self.answer: Json = {}
-        self._owner = owner
+        self.ttl = ttl_of_running_job(service) or service.ttl_for(self, is_job)
         self._wait_end = NEVER if terms.wait == math.inf else Deadline(terms.wait)
         self._search_end = Deadline(service.search_time)
         self._retry_end: Deadline | None = None
@@ -124,8 +125,18 @@ class Request(Claim):
     def call_later(self, function: Callable[[float], None]) -> asyncio.Future[None]:
         return self.service.later_lanes.call(self.label, function)
 
-    def hold_deadline(self, hold: float) -> Deadline:
-        return NEVER if hold == math.inf else Deadline(hold - min(hold, self.service.ttl) * SAFETY_MARGIN)
+    def send_with_hold(self, hold: float, send: Callable[[Json], Json]) -> tuple[Json, Deadline]:
+        """Ask for a hold time and a safety margin. Return the answer, and when the holder must have been told."""
+        margin = min(hold, self.ttl) * SAFETY_MARGIN
+        try:
+            deadline = Deadline(hold)
+            return send({"hold": duration(hold + margin)}), deadline
+        except RefusedError as error:
+            if error.parameter != "hold":
+                raise
+        # The server's limit leaves no room for the margin, so it comes out of the hold time.
+        deadline = Deadline(hold - margin)
+        return send({"hold": duration(hold)}), deadline
 
     def abandon(self) -> None:
         """Leave the release to a background thread."""
@@ -155,9 +166,8 @@ class Request(Claim):
         """Return None if the lock is held, or else the longest pause before the next attempt."""
         if self._is_withdrawn:
             return None
-        lease = None
         try:
-            if not self.lease and self.service.register(self, since):
+            if not self.lease and self.service.register(self, self.ttl, since):
                 self._note_answer()
             lease = self.lease
             if self._is_withdrawn or not lease:
@@ -166,7 +176,7 @@ class Request(Claim):
             return self._ask(lease, since)
         except LockBusyError as error:
             self._unregister()
-            if error.reason == "busy" and lease and self._has_met_orphans(lease) and not self._releases_orphans:
+            if error.reason == "busy" and self._has_met_orphans() and not self._releases_orphans:
                 # The holder may be a lock that this process has already released.
                 self._releases_orphans = True
             else:
@@ -182,30 +192,38 @@ class Request(Claim):
 
     def _ask(self, lease: Lease, since: float) -> float | None:
         if self._releases_orphans:
-            lease.deliver(since)
-            self.service.releaser.deliver(since)
-        abandoned = lease.abandoned
-        self._abandoned_before = None if lease.orphans or self.service.releaser.has_work() else abandoned
+            self.service.deliver(since)
+        abandoned = self.service.count_abandoned()
+        self._abandoned_before = None if self.service.has_orphans() else abandoned
         terms, notices = self.terms, lease.notices
         wait = min(terms.wait, max(self._wait_end.remaining(), 0.001))
-        # Each repetition restarts the hold time, so it counts from this moment.
-        self.hold = self.hold_deadline(terms.hold)
         limit = "forever" if wait == math.inf else duration(wait)
-        parameters = {**terms.resource, **terms.options, "wait": limit, "owner": self._owner, "poll": "0ms"}
-        answer = lease.send("PUT", f"/locks/{self.number}", parameters, since)
+        parameters = {**terms.resource, **terms.options, "wait": limit, "owner": self.owner, "poll": "0ms"}
+
+        def send(hold: Json) -> Json:
+            return lease.send("PUT", f"/locks/{self.number}", {**parameters, **hold}, since)
+
+        # Each repetition restarts the hold time, so it counts from this moment.
+        answer, self.hold = (send({}), NEVER) if terms.hold == math.inf else self.send_with_hold(terms.hold, send)
+        self.answer = answer
         self._note_answer()
         self._retry_end, self._has_warned = None, False
         if answer.get("state") == "held":
-            self.answer = answer
             return None if lease.grant(self, notices) else 0
         if answer.get("state") != "waiting":
             raise RefusedError(f"unexpected response: {answer!r}")
         return max(min(self._wait_end.remaining(), MAX_PAUSE), MIN_PAUSE)
 
-    def _has_met_orphans(self, lease: Lease) -> bool:
+    def _has_met_orphans(self) -> bool:
         """Return whether a release was outstanding at any time during the last attempt."""
-        lease.abandon_interrupted()
-        return self._abandoned_before != lease.abandoned
+        for lease in self.service.leases():
+            lease.abandon_interrupted()
+        return self._abandoned_before != self.service.count_abandoned()
+
+    def _patience(self) -> float:
+        """Return how much longer the request may wait for a server."""
+        search_end = NEVER if self._has_reached_server else self._search_end
+        return min(self._wait_end.remaining(), search_end.remaining())
 
     def _endure(self, failure: FlomdError, since: float) -> float:
         """Give up after failures for the whole timeout, unless the request may still wait."""
@@ -214,8 +232,7 @@ class Request(Claim):
             self._retry_end = began.plus(self.service.timeout)
             # A server that states a problem may be draining, and about to promise its restart.
             self._quiet_end = began.plus(self.service.timeout if failure.type else QUIET_TIME)
-        search_end = NEVER if self._has_reached_server else self._search_end
-        remaining = max(self._retry_end.remaining(), min(self._wait_end.remaining(), search_end.remaining()))
+        remaining = max(self._retry_end.remaining(), self._patience())
         if remaining <= 0:
             self.abandon()
             raise UnavailableError(str(failure), failure._problem) from None

@@ -9,42 +9,53 @@ import socket
 import sys
 import threading
 
-from ._errors import FlomdError
+from ._errors import FlomdError, LockLostError
 from ._http import MAX_DISTANT_CONNECTIONS, Transport
 from ._keeper import Keeper
 from ._lanes import Lanes
 from ._lease import Claim, Lease
+from ._period import time_in_period
 from ._releaser import Releaser
 from ._support import duration
 
-ATTEMPT_START_TIME = 5.0
+DEFAULT_TTL = 30.0
+# This lets a job survive a crash and prompt restart of the server.
+DEFAULT_JOB_TTL = 120.0
 
 
 class Service:
-    """Owns the client's lease, and replaces it when it has ended or was given up. Thread-safe.
+    """Owns the client's leases, and replaces each when it has ended or was given up. Thread-safe.
+
+    Unless the application states a TTL, jobs have a second lease with a longer one.
 
     Attributes:
         entry_lanes: Send the first attempts of tasks. Each name has one lane, which keeps the order of calls.
         later_lanes: Send all other requests of tasks, so that holders do not queue behind new waiters.
         probe_lanes: Send the probes of tasks, which must not queue behind the attempts of waiters.
-        attempt_start_time: How long another caller of a scheduled job may take from its grant to its attempt.
+        time_in_period: The calendar of scheduled jobs.
     """
 
     def __init__(
-        self, transport: Transport, ttl: float, timeout: float, search_time: float, name: str | None, attaches: bool
+        self,
+        transport: Transport,
+        ttl: float | None,
+        timeout: float,
+        search_time: float,
+        name: str | None,
+        attaches: bool,
     ) -> None:
         self.transport = transport
-        self.ttl = ttl
         self.timeout = timeout
         self.search_time = search_time
-        self.attempt_start_time = ATTEMPT_START_TIME
+        self.time_in_period = time_in_period
         self.entry_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 2)
         self.later_lanes = Lanes(lambda: MAX_DISTANT_CONNECTIONS // 2 if transport.is_distant() else 3)
         self.probe_lanes = Lanes(lambda: 1)
         self.releaser = Releaser(transport)
         self._name = name
         self._attaches = attaches
-        self.lease: Lease | None = None
+        self._ttl, self._job_ttl = ttl or DEFAULT_TTL, ttl or DEFAULT_JOB_TTL
+        self._leases: dict[float, Lease] = {}
         self._opening = threading.Lock()
         self._probing = threading.Lock()
 
@@ -58,24 +69,46 @@ class Service:
         with self._probing:
             if (failure := outage.failure) and failure.time < since:
                 with contextlib.suppress(FlomdError):  # The transport records the outcome.
-                    self._open(None)
+                    self._open(self._ttl, None)
             if failure := outage.failure:
                 raise outage.rejection(failure)
 
-    def register(self, claim: Claim, since: float) -> bool:
+    def leases(self) -> list[Lease]:
+        return list(self._leases.values())
+
+    def ttl_for(self, claim: Claim, is_job: bool) -> float:
+        """Choose the lease of a request. A caller that holds a lock stays on that lock's lease."""
+        usual, other = (self._job_ttl, self._ttl) if is_job else (self._ttl, self._job_ttl)
+        lease = self._leases.get(other) if other != usual else None
+        return other if lease and lease.is_held_by_caller_of(claim) else usual
+
+    def has_orphans(self) -> bool:
+        return self.releaser.has_work() or any(lease.orphans for lease in self.leases())
+
+    def count_abandoned(self) -> int:
+        return sum(lease.abandoned for lease in self.leases())
+
+    def deliver(self, since: float) -> None:
+        """Send the releases that no server has confirmed."""
+        for lease in self.leases():
+            with contextlib.suppress(LockLostError):  # The lease has ended, and its locks with it.
+                lease.deliver(since)
+        self.releaser.deliver(since)
+
+    def register(self, claim: Claim, ttl: float, since: float) -> bool:
         """Give the claim a number in a lease that is being renewed. Return whether that needed a new lease."""
         with self._opening:
-            lease = before = self.lease
+            lease = before = self._leases.get(ttl)
             if lease is None or not lease.is_usable():
-                lease = self.lease = self._open(since)
+                lease = self._leases[ttl] = self._open(ttl, since)
                 self.releaser.wake()
             if not lease.add(claim):
                 Keeper(lease, self._attaches).start()
             return lease is not before
 
-    def _open(self, since: float | None) -> Lease:
-        lease = Lease(self.transport, self.ttl, self.releaser.add)
-        lease.send("POST", "", {"ttl": duration(self.ttl), "name": self._name or _describe_process()}, since)
+    def _open(self, ttl: float, since: float | None) -> Lease:
+        lease = Lease(self.transport, ttl, self.releaser.add)
+        lease.send("POST", "", {"ttl": duration(ttl), "name": self._name or _describe_process()}, since)
         return lease
 
 

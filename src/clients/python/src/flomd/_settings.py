@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from ._http import Server, Transport, servers_of
 from ._outage import Outage
-from ._service import Service
+from ._service import DEFAULT_TTL, Service
 
 # The longest time that one server may take to answer, before the next one is tried.
 MAX_RESPONSE_TIME = 5.0
@@ -20,7 +20,7 @@ class Settings(NamedTuple):
     urls: list[str]
     ca_file: str | os.PathLike[str] | None
     token: str | Callable[[], str] | None
-    ttl: float
+    ttl: float | None
     timeout: float
     search_time: float
     name: str | None
@@ -42,7 +42,7 @@ class Services:
         pid, given = os.getpid(), self._settings
         if pid not in self._by_process:
             servers = self._servers or servers_of(given.urls, given.ca_file)
-            response_time = min(given.ttl / 6, given.timeout, MAX_RESPONSE_TIME)
+            response_time = min((given.ttl or DEFAULT_TTL) / 6, given.timeout, MAX_RESPONSE_TIME)
             transport = Transport(
                 servers, given.token, response_time, Outage(given.max_outage_waiters), given.stop_time
             )

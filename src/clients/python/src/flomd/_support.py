@@ -1,7 +1,8 @@
-"""Time that includes sleep, backoff, and a signal between threads."""
+"""Time that includes sleep, backoff, and helpers for threads and tasks."""
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import functools
 import logging
@@ -9,11 +10,12 @@ import math
 import random
 import threading
 import time
+import weakref
 from collections.abc import Callable, Iterator
 
 log = logging.getLogger("flomd")
 
-# The client gives up its lock this part of the TTL before the server does.
+# The client gives up its lock this part of the TTL or the hold time, whichever is shorter, before the server does.
 SAFETY_MARGIN = 1 / 5
 
 # freezegun replaces time.time and time.monotonic in every module, but the server's time goes on.
@@ -66,6 +68,12 @@ class Signal:
     def take(self, timeout: float) -> bool:
         """Wait until it is set, and clear it. Return false after the timeout."""
         return self._lock.acquire(timeout=max(timeout, 0))
+
+
+def current_actor() -> Callable[[], object]:
+    """Return a weak reference to the running task, or else to this thread."""
+    loop = asyncio._get_running_loop()
+    return weakref.ref((loop and asyncio.current_task(loop)) or threading.current_thread())
 
 
 def pauses(longest: float = 1.0) -> Iterator[float]:

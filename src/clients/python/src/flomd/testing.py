@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ._client import DEFAULT_TIMEOUT, Client
-from ._memory import MemoryTransport
+from ._memory import Key, MemoryTransport
 from ._outage import require_limit
 from ._service import Service
 
@@ -19,8 +19,8 @@ class FakeClient(Client):
     def __init__(self, *, name: str | None = None, max_outage_waiters: int | None = None) -> None:
         require_limit(max_outage_waiters)
         self._table = MemoryTransport(self._wake)
-        service = Service(self._table, 30, DEFAULT_TIMEOUT, 0, name, False)
-        service.attempt_start_time = 0.2
+        service = Service(self._table, None, DEFAULT_TIMEOUT, 0, name, False)
+        service.time_in_period = self._table.jobs.time_in_period
         self._service = lambda: service
 
     def make_busy(self, name: str, *, client: str = "another client", reason: str | None = None) -> None:
@@ -33,19 +33,24 @@ class FakeClient(Client):
 
     def revoke(self, name: str) -> None:
         """Make the holders of this lock lose it, as an operator can. They know of it when this returns."""
-        numbers, lease = self._table.revoke(name), self._service().lease
-        assert lease
-        for number in numbers:
-            lease.lose(number, "revoked", "the test has revoked it")
+        for secret, number in self._table.revoke(name):
+            for lease in self._service().leases():
+                if lease.secret == secret:
+                    lease.lose(number, "revoked", "the test has revoked it")
 
     def next_period(self) -> None:
         """Begin a new period for all scheduled jobs. Nothing else does, because this client has no calendar."""
         self._table.next_period()
 
+    def reset(self) -> None:
+        """Forget the ended attempts of all scheduled jobs. Under pytest, that happens before each test by itself."""
+        self._table.reset()
+
     def outcomes(self, name: str) -> list[str]:
         """Return "running", "succeeded", "failed" or "lost" for each attempt of a scheduled job, oldest first."""
         return self._table.outcomes(name)
 
-    def _wake(self, number: int) -> None:
-        if lease := self._service().lease:
-            lease.wake(number)
+    def _wake(self, key: Key) -> None:
+        for lease in self._service().leases():
+            if lease.secret == key[0]:
+                lease.wake(key[1])

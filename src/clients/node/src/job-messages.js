@@ -1,0 +1,142 @@
+'use strict';
+
+const { randomUUID } = require('./builtins.js').crypto;
+const { setTimeout: sleep } = require('./builtins.js').timersPromises;
+const { FlomdError, JobFailedError, RefusedError, UnavailableError, quote } = require('./errors.js');
+const { QUIET_MS } = require('./request.js');
+const { Deadline, backoffMs, clocks, duration } = require('./time.js');
+
+/**
+ * @import { jobParameters } from './job-parameters.js'
+ * @import { Lease } from './lease.js'
+ * @import { Service } from './service.js'
+ * @import { SendOptions } from './transport.js'
+ */
+
+/** Sends the questions and reports of one call of a scheduled job, and repeats them while no server answers. */
+class JobMessages {
+  #signal;
+  #began = clocks.monotonic();
+  /** @type {{ lease: Lease, number: number } | undefined} the job's lock; a question before that needs no lease */
+  lock;
+  /** @type {{ state?: string, run?: string, detail?: string, holder?: unknown, warning?: string }} the latest one */
+  answer = {};
+
+  /**
+   * @param {Service} service
+   * @param {ReturnType<typeof jobParameters>} parameters
+   * @param {AbortSignal | undefined} signal
+   */
+  constructor(service, parameters, signal) {
+    this.service = service;
+    this.parameters = parameters;
+    this.subject = `the job ${quote(parameters.resource)}`;
+    this.#signal = signal;
+    /** Until when the call may wait for a server before it has the lock. */
+    this.searchEnd = this.#newSearchEnd();
+  }
+
+  restartSearch() {
+    this.searchEnd = this.#newSearchEnd();
+  }
+
+  /** @param {'check' | 'begin'} step */
+  async ask(step) {
+    this.#signal?.throwIfAborted();
+    await this.#send(step).finally(() => this.#signal?.throwIfAborted());
+  }
+
+  /** Returns the state in the latest answer, unless it is an error. */
+  state() {
+    const { state = '', run, detail, warning } = this.answer;
+    const problem = { reason: state, detail };
+    if (state === 'failed')
+      throw new JobFailedError(`${this.#describe()}; another attempt needs more retries`, problem);
+    if (state === 'overrun')
+      throw new JobFailedError(`${this.#describe()}, so the run for ${run} cannot start`, problem);
+    if (state === 'late') throw new UnavailableError(this.#describe(), problem);
+    if (!['due', 'started', 'running', 'succeeded'].includes(state))
+      throw new RefusedError(`unexpected response: ${quote(this.answer)}`);
+    if (warning) warn(`${this.#describe()}; ${warning}`);
+    return state;
+  }
+
+  /**
+   * Sends a report. If no server takes it in time, the lease delivers it before it releases the lock. A failure is only
+   * a warning, because it would hide the work's result, and could cause a retry of finished work.
+   *
+   * @param {'end' | 'cancel'} step
+   * @param {number} [status]
+   */
+  async report(step, status) {
+    const outcome = `${this.subject}: the outcome of the run for ${this.answer.run}`;
+    const dropIfFinal = (/** @type {Error} */ error) => {
+      if (error instanceof UnavailableError || !(error instanceof FlomdError)) throw error;
+      if (step === 'end') warn(`${outcome} was not stored, so it may count as lost: ${error}`);
+    };
+    try {
+      await (step === 'end' ? this.#send(step, status) : this.sendOnce(step)).catch(dropIfFinal);
+    } catch (error) {
+      if (step === 'end') warn(`${outcome} is not stored yet: ${error}; retrying in the background`);
+      this.lock?.lease.reports.set(this.lock.number, {
+        label: quote(this.parameters.resource),
+        send: (options) => this.sendOnce(step, status, options).catch(dropIfFinal),
+      });
+    }
+  }
+
+  /**
+   * Bypasses Lease.send(), because these messages renew nothing, and a report must arrive even after a loss.
+   *
+   * @param {string} step
+   * @param {number} [status]
+   * @param {SendOptions} [options]
+   */
+  async sendOnce(step, status, options) {
+    const parameters = { ...this.parameters, elapsed: duration(clocks.monotonic() - this.#began), status };
+    const secret = this.lock?.lease.secret ?? randomUUID();
+    this.answer = await this.service.transport.send('POST', `/job/${step}`, secret, parameters, options);
+  }
+
+  /**
+   * Repeats a message while no server answers, unless the call was told to stop.
+   *
+   * @param {string} step
+   * @param {number} [status]
+   */
+  async #send(step, status) {
+    const { service } = this;
+    const end = this.lock ? this.#newSearchEnd().orLater(this.lock.lease.validity.end) : this.searchEnd;
+    const quietEnd = new Deadline(QUIET_MS);
+    for (let failures = 0; ; failures++) {
+      try {
+        return await this.sendOnce(step, status);
+      } catch (error) {
+        if (!(error instanceof UnavailableError) || end.passed || this.#signal?.aborted) throw error;
+        const isExcused = service.leases.some(({ validity }) => validity.excusesOutage);
+        if (quietEnd.passed && !isExcused && service.transport.outage.claimWarning())
+          warn(
+            `${this.subject} is waiting: ${error.message}; retrying for up to ${Math.ceil(end.remainingMs / 1000)} s more`,
+          );
+      }
+      await sleep(backoffMs(failures));
+    }
+  }
+
+  #newSearchEnd() {
+    return new Deadline(Math.max(this.service.timeoutMs, this.service.searchMs));
+  }
+
+  #describe() {
+    const { detail, holder } = this.answer;
+    return `${this.subject}: ${detail}${holder ? ` (${quote(holder)})` : ''}`;
+  }
+}
+
+/** @param {string} message */
+function warn(message) {
+  process.emitWarning(message, 'FlomdWarning');
+}
+
+exports.JobMessages = JobMessages;
+exports.warn = warn;

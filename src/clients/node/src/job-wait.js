@@ -1,0 +1,152 @@
+'use strict';
+
+const { clearTimeout, setTimeout } = require('./builtins.js').timers;
+const { UnavailableError, errorOf } = require('./errors.js');
+const { Deadline } = require('./time.js');
+
+/**
+ * @import { LockBusyError, Problem } from './errors.js'
+ * @import { JobMessages } from './job-messages.js'
+ */
+
+const DEFAULT_WAIT_MS = 60_000;
+// After an outage, a question can overtake the report of an earlier run that has ended. A stated wait replaces the
+// first time, but raises it beyond the second only for a call with a run ID, because such calls take turns.
+const LATE_REPORT_MS = 5000;
+const MAX_LATE_REPORT_MS = 10_000;
+const FIRST_CHECK_MS = 100;
+const MAX_CHECK_MS = 1000;
+
+/** Withdraws the request of a call that need not run. */
+class SkippedError extends Error {}
+
+/**
+ * The wait of a scheduled job's call in the queue of its lock. It decides whether the call skips, fails or goes on
+ * waiting. Only time between two answers counts as waited, so the request has no limit at the server.
+ */
+class JobWait {
+  #messages;
+  #statedMs;
+  #periodLeftMs;
+  #waitedMs = 0;
+  #pauseMs = 0;
+  #intervalMs = FIRST_CHECK_MS;
+  /** @type {Deadline | undefined} */
+  #nextCheck;
+  #hasOnlyMetOverrun = true;
+  #isAnswered = true;
+  #isLastAttempt = false;
+  /** @type {LockBusyError | undefined} why the call has not got the lock; one more question then decides how it ends */
+  refusal;
+
+  /**
+   * @param {JobMessages} messages
+   * @param {number | undefined} statedMs
+   */
+  constructor(messages, statedMs) {
+    this.#messages = messages;
+    this.#statedMs = statedMs;
+    this.#periodLeftMs = messages.service.timeInPeriod(messages.parameters);
+  }
+
+  /** How much longer the request may wait for a server. */
+  get patienceMs() {
+    return this.#messages.searchEnd.remainingMs;
+  }
+
+  /** Returns whether the latest answer lets the call ask for the lock, or throws the error that ends the call. */
+  isDue() {
+    const { state } = this.#messages.answer;
+    this.#hasOnlyMetOverrun &&= state === 'overrun';
+    if (state === 'overrun' && !this.refusal && this.#toleratesOverrun()) return true;
+    if (state === 'late' && this.refusal) throw this.#busy(this.refusal);
+    if (this.#messages.state() === 'succeeded' || (state === 'running' && this.#statedMs === undefined)) return false;
+    if (this.refusal) throw this.#busy(this.refusal);
+    return true;
+  }
+
+  /** Stops counting the time, because the request is not known to be in the queue. */
+  suspend() {
+    this.#nextCheck = undefined;
+  }
+
+  /**
+   * Asks about the run until the request must be repeated, and throws if it must leave the queue.
+   *
+   * @param {Promise<unknown>} woken
+   * @param {Problem} queued the answer that the request waits
+   * @param {AbortSignal} signal
+   */
+  async watch(woken, { holder }, signal) {
+    if (this.#isLastAttempt)
+      throw errorOf({ type: 'busy', reason: 'timed-out', detail: 'earlier requests still wait for the lock', holder });
+    do {
+      if (this.#nextCheck?.passed && !(await this.#check(signal))) return;
+      this.#isLastAttempt = this.#leftMs() <= 0;
+      if (this.#isLastAttempt) return;
+      if (!this.#nextCheck) {
+        this.#pauseMs = Math.min(this.#intervalMs, this.#leftMs());
+        this.#intervalMs = Math.min(2 * this.#intervalMs, MAX_CHECK_MS);
+        this.#nextCheck = new Deadline(this.#pauseMs);
+      }
+    } while (!(await settlesWithin(woken, this.#nextCheck.remainingMs)));
+  }
+
+  #leftMs() {
+    return Math.min((this.#statedMs ?? DEFAULT_WAIT_MS) - this.#waitedMs, this.#periodLeftMs());
+  }
+
+  /**
+   * Returns whether a server has answered.
+   *
+   * @param {AbortSignal} signal
+   */
+  async #check(signal) {
+    this.#nextCheck = undefined;
+    if (this.#isAnswered) this.#messages.restartSearch();
+    try {
+      await this.#messages.sendOnce('check', undefined, { signal });
+    } catch (error) {
+      if (!(error instanceof UnavailableError) || this.patienceMs <= 0) throw error;
+      return (this.#isAnswered = false);
+    }
+    this.#waitedMs += this.#pauseMs;
+    if (this.#leftMs() > 0 && !this.isDue()) throw new SkippedError();
+    return (this.#isAnswered = true);
+  }
+
+  /** A run that has begun while this call was queued is just another holder of the lock. */
+  #toleratesOverrun() {
+    const maxMs = this.#messages.parameters.runId === undefined ? MAX_LATE_REPORT_MS : Infinity;
+    return !this.#hasOnlyMetOverrun || this.#waitedMs < Math.min(this.#statedMs ?? LATE_REPORT_MS, maxMs);
+  }
+
+  /** @param {LockBusyError} refusal */
+  #busy(refusal) {
+    const { subject, answer } = this.#messages;
+    const why =
+      answer.state === 'running'
+        ? `is under way, and ${refusal.message}; a call without a stated wait would skip`
+        : `could not start, because ${refusal.message}`;
+    const Kind = /** @type {typeof LockBusyError} */ (refusal.constructor);
+    return new Kind(`${subject}: the run for ${answer.run} ${why}`, refusal);
+  }
+}
+
+/**
+ * @param {Promise<unknown>} promise
+ * @param {number} ms
+ * @returns {Promise<boolean>}
+ */
+function settlesWithin(promise, ms) {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, Math.max(Math.ceil(ms), 1), false);
+    void promise.then(() => {
+      clearTimeout(timer);
+      resolve(true);
+    });
+  });
+}
+
+exports.JobWait = JobWait;
+exports.SkippedError = SkippedError;
