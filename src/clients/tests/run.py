@@ -19,6 +19,7 @@ import scenarios_of_packages
 import scenarios_of_queued_jobs
 import scenarios_of_releases
 import scenarios_of_restarts
+import scenarios_of_situations
 import scenarios_of_workers
 from service import PROJECT, Service
 from stage import SCENARIOS, Scenario, Stage
@@ -35,6 +36,7 @@ MODULES = (
     scenarios_of_languages,
     scenarios_of_packages,
     scenarios_of_workers,
+    scenarios_of_situations,
 )
 CONCURRENCY = 20
 
