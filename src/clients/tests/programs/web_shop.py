@@ -1,12 +1,26 @@
 """A WSGI application with the pages that ApplicationOutageIT requests."""
 
+import itertools
 import threading
+import time
 from collections.abc import Callable
 
 import flomd
 
 locks = flomd.Client(max_outage_waiters=3)
+default_locks = flomd.Client()
 consumed: list[str] = []
+messages = itertools.count()
+failed: list[flomd.FlomdError] = []
+
+
+def subscribe() -> None:
+    for number in messages:
+        try:
+            with default_locks.lock(f"/python/queue/{number}", wait=10):
+                time.sleep(0.25)
+        except flomd.FlomdError as error:
+            failed.append(error)
 
 
 def consume(number: str) -> None:
@@ -20,6 +34,10 @@ def answer(page: str, number: str) -> str:
             return "ok"
     if page == "consume":
         threading.Thread(target=consume, args=(number,), daemon=True).start()
+    if page == "subscribe":
+        threading.Thread(target=subscribe, daemon=True).start()
+    if page == "failed":
+        return str(len(failed))
     return str(len(consumed)) if page == "consumed" else "ok"
 
 

@@ -1,5 +1,6 @@
 package io.flomd.release;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,6 +52,11 @@ class ApplicationOutageIT {
     private static final Duration PAGE_LIMIT = Duration.ofSeconds(3);
 
     private static final int WORKERS = 20;
+
+    /** The queue consumers of each application, which have default settings and take one message after another. */
+    private static final int CONSUMERS = 8;
+
+    private static final Duration CONSUMER_WAIT = Duration.ofSeconds(10);
     private static final Path PROGRAMS = Path.of("src/clients/tests/programs").toAbsolutePath();
     private static final Path CLIENTS =
             Path.of(System.getProperty("clients", "src/clients")).toAbsolutePath();
@@ -88,6 +94,7 @@ class ApplicationOutageIT {
         try (Postgres database = new Postgres(FreePorts.one())) {
             startServer();
             startApplications(database);
+            IntStream.range(0, CONSUMERS).forEach(consumer -> visitAll("subscribe"));
             Future<?> visiting = traffic.scheduleAtFixedRate(
                     () -> List.of("order", "catalog").forEach(this::visitAll), 0, 250, TimeUnit.MILLISECONDS);
             endure("restart", ProcessHandle::destroy, Duration.ZERO);
@@ -100,6 +107,7 @@ class ApplicationOutageIT {
     }
 
     private void endure(String fault, Consumer<ProcessHandle> strike, Duration downtime) {
+        Map<String, Long> failedBefore = ports.keySet().stream().collect(toMap(name -> name, this::failedMessages));
         Instant struck = Instant.now();
         strike.accept(server.process().toHandle());
         server.awaitEnd(LIMIT);
@@ -113,7 +121,20 @@ class ApplicationOutageIT {
         for (String application : ports.keySet()) {
             judge(fault, application, "catalog", struck.plus(SETTLED), end);
             judge(fault, application, "order", back.plus(RECOVERED), end);
+            long failed = failedMessages(application) - failedBefore.get(application);
+            judgeConsumers(fault, application, failed, Duration.between(struck, back));
         }
+    }
+
+    /** Each consumer may fail the message that it was handling, and one more for each whole wait in the outage. */
+    private void judgeConsumers(String fault, String application, long failed, Duration outage) {
+        String what = "%s, %s consumers".formatted(fault, application);
+        System.out.printf("%s: %d messages failed in %d s%n", what, failed, outage.toSeconds());
+        softly.assertThat(failed).as(what).isLessThanOrEqualTo(CONSUMERS * (1 + outage.dividedBy(CONSUMER_WAIT)));
+    }
+
+    private long failedMessages(String application) {
+        return Long.parseLong(get(ports.get(application), "/failed/0").join().text);
     }
 
     private void judge(String fault, String application, String page, Instant from, Instant to) {

@@ -8,19 +8,29 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Pages with and without a lock that share the database pool, and background workers with a long wait. */
+/**
+ * Pages with and without a lock that share the database pool, background workers with a long wait, and queue consumers
+ * with the default one.
+ */
 @RestController
 class Pages {
     private final Items items;
     private final Stock stock;
     private final Worker worker;
     private final AtomicInteger consumed = new AtomicInteger();
+    private final AtomicInteger messages = new AtomicInteger();
+    private final AtomicInteger failed = new AtomicInteger();
 
     @Service
     static class Worker {
         @Locked(value = "/messages/#{#id}", waitFor = "5m")
         public void handle(long id, Runnable work) {
             work.run();
+        }
+
+        @Locked("/queue/#{#id}")
+        public void handleQueued(int id) throws InterruptedException {
+            Thread.sleep(250);
         }
     }
 
@@ -50,6 +60,26 @@ class Pages {
     String consume(@PathVariable long id) {
         new Thread(() -> worker.handle(id, consumed::incrementAndGet)).start();
         return "ok";
+    }
+
+    @GetMapping("/subscribe/{id}")
+    String subscribe() {
+        new Thread(() -> {
+                    while (!Thread.currentThread().isInterrupted()) {
+                        try {
+                            worker.handleQueued(messages.incrementAndGet());
+                        } catch (FlomException | InterruptedException e) {
+                            failed.incrementAndGet();
+                        }
+                    }
+                })
+                .start();
+        return "ok";
+    }
+
+    @GetMapping("/failed/{id}")
+    int failed() {
+        return failed.get();
     }
 
     @GetMapping("/consumed/{id}")
