@@ -45,6 +45,7 @@ class Situation(NamedTuple):
 RUNS = "call works returns"
 SUCCEEDED = "other_begins other_succeeds"
 FAILED = "other_begins other_fails"
+FOLLOWS = "call queues other_succeeds works returns"
 OVERTAKEN = "occupy other_queues call queues free other_begins"
 
 SITUATIONS = [
@@ -81,13 +82,16 @@ SITUATIONS = [
     Situation("begins while queued, fails", f"{OVERTAKEN} leaves other_fails", [SKIPPED], ["failed"], [JOB_FAILED]),
     Situation("second worker on the host", "call works call leaves returns", [RAN, SKIPPED], ["succeeded"]),
     Situation("earlier period still going", "earlier_begins call", [JOB_FAILED], ["running"]),
-    Situation("earlier period still going, with a wait", "earlier_begins call", [JOB_FAILED], ["running"], wait=LONG),
+    Situation("earlier period outlasts the wait", "earlier_begins call", [JOB_FAILED], ["running"], wait=3),
+    Situation("earlier period ends in the wait", f"earlier_begins {FOLLOWS}", [RAN], ["succeeded"] * 2, wait=LONG),
     Situation("next period", f"earlier_begins other_succeeds {RUNS}", [RAN], ["succeeded", "succeeded"]),
     Situation("hold nearly used up", "call works nearly_use_up_hold returns", [RAN], ["succeeded"], hold=HOLD),
+    Situation("hold exceeded", "call works", [LOST], ["failed"], hold=HOLD),
     Situation("run ID succeeded earlier", f"{SUCCEEDED} call", [SKIPPED], ["succeeded"], run_id="a"),
     Situation("run ID failed earlier", f"{FAILED} call", [JOB_FAILED], ["failed"], run_id="a"),
     Situation("new run ID", f"other_id_begins other_fails {RUNS}", [RAN], ["failed", "succeeded"], run_id="a"),
     Situation("other run ID still going", "other_id_begins call", [JOB_FAILED], ["running"], run_id="a"),
+    Situation("run IDs take turns", f"other_id_begins {FOLLOWS}", [RAN], ["succeeded"] * 2, run_id="a", wait=LONG),
     Situation("bad run ID", "call", [REFUSED], [], run_id="a?"),
     Situation("misspelt period", "call", [REFUSED], [], period="dayly"),
 ]

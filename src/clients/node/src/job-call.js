@@ -16,13 +16,15 @@ const { backoffMs } = require('./time.js');
 
 // The exit status that is recorded for work that has thrown.
 const THROWN = 1;
+// The exit status that is recorded for work that has outlasted its hold time, as flom records it.
+const HOLD_EXPIRED = 95;
 // These refusals come from the server's state. Every other one means that the settings are wrong.
 const PASSING_REFUSALS = ['at-limit', 'too-many-leases', 'job-refused', 'fault'];
 
 /**
  * One call of a scheduled job. It asks whether the run is due, takes the lock, begins an attempt, and reports its
- * outcome before the release. Work that has lost its lock reports nothing, because it may have returned early. The
- * server records the loss.
+ * outcome before the release. Work that has outlasted its hold time has failed. After any other loss it reports
+ * nothing, because it may have returned early. The server records that loss.
  */
 class JobCall {
   #messages;
@@ -81,6 +83,8 @@ class JobCall {
       if (!lock.signal.aborted) {
         this.#errorOfWork = error;
         await this.#messages.report('end', THROWN);
+      } else if (lock.signal.reason.reason === 'expired') {
+        await this.#messages.report('end', HOLD_EXPIRED);
       }
       throw error;
     }

@@ -10,10 +10,8 @@ const { Deadline } = require('./time.js');
  */
 
 const DEFAULT_WAIT_MS = 60_000;
-// After an outage, a question can overtake the report of an earlier run that has ended. A stated wait replaces the
-// first time, but raises it beyond the second only for a call with a run ID, because such calls take turns.
+// After an outage, a question can overtake the report of an earlier run. A stated wait replaces this time.
 const LATE_REPORT_MS = 5000;
-const MAX_LATE_REPORT_MS = 10_000;
 const FIRST_CHECK_MS = 100;
 const MAX_CHECK_MS = 1000;
 
@@ -117,8 +115,7 @@ class JobWait {
 
   /** A run that has begun while this call was queued is just another holder of the lock. */
   #toleratesOverrun() {
-    const maxMs = this.#messages.parameters.runId === undefined ? MAX_LATE_REPORT_MS : Infinity;
-    return !this.#hasOnlyMetOverrun || this.#waitedMs < Math.min(this.#statedMs ?? LATE_REPORT_MS, maxMs);
+    return !this.#hasOnlyMetOverrun || this.#waitedMs < (this.#statedMs ?? LATE_REPORT_MS);
   }
 
   /** @param {LockBusyError} refusal */

@@ -4,6 +4,7 @@ import io.flomd.client.LockLostException;
 import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.OncePer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,7 +64,11 @@ public class SpringJobs {
         } else {
             // The annotation has no run ID, so an application uses the starter's client for one.
             OncePer once = OncePer.period(words[3]).withRunId(words[4]).withRetries(Integer.parseInt(words[5]));
-            context.getBean(FlomClient.class).runOnce(LockRequest.ofText(words[2]), once, lock -> work.run());
+            LockRequest request = LockRequest.ofText(words[2]);
+            if (!words[6].equals("-")) {
+                request = request.waitingAtMost(Duration.ofSeconds(Long.parseLong(words[6])));
+            }
+            context.getBean(FlomClient.class).runOnce(request, once, lock -> work.run());
         }
     }
 

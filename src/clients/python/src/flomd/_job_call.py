@@ -18,12 +18,15 @@ from ._support import pauses
 
 # The exit status that is recorded for work that has raised an exception.
 RAISED = 1
+# The exit status that is recorded for work that has outlasted its hold time, as flom records it.
+HOLD_EXPIRED = 95
 
 
 class JobCall:
     """Asks whether the run is due, takes the lock, begins an attempt, and reports its outcome before the release.
 
-    Work that has lost its lock reports nothing, because it may have returned early. The server records the loss.
+    Work that has outlasted its hold time has failed. After any other loss it reports nothing, because it may have
+    returned early. The server records that loss.
     """
 
     def __init__(self, lock: Lock, wait: float | None, messages: JobMessages) -> None:
@@ -98,9 +101,9 @@ class JobCall:
             is_patient = isinstance(error, Exception)
             raise
         finally:
-            with self._reporting(held, status) as is_held:
-                if is_held:
-                    self._messages.send("end", status, is_patient)
+            with self._reporting(held, status) as reported:
+                if reported is not None:
+                    self._messages.send("end", reported, is_patient)
 
     async def _attempt_async(self, held: HeldLock, work: Callable[[], Awaitable[object]]) -> object:
         try:
@@ -114,18 +117,22 @@ class JobCall:
         return result
 
     async def _end_async(self, held: HeldLock, status: int, is_patient: bool) -> None:
-        with self._reporting(held, status) as is_held:
-            if is_held:
-                await self._messages.send_async("end", status, is_patient)
+        with self._reporting(held, status) as reported:
+            if reported is not None:
+                await self._messages.send_async("end", reported, is_patient)
 
     @contextlib.contextmanager
-    def _reporting(self, held: HeldLock, status: int) -> Iterator[bool]:
-        """Surround the report, and yield whether there is one to send."""
+    def _reporting(self, held: HeldLock, status: int) -> Iterator[int | None]:
+        """Surround the report, and yield the status to send, if there is one."""
         with _despite_loss(held):
-            is_held = held.is_held()
+            is_held, loss = held.is_held(), held._request.loss
             self._is_settled = is_held and status == 0
-            with self._messages.ensuring(held._request.number, "end", status) if is_held else contextlib.nullcontext():
-                yield is_held
+            if is_held or (loss and loss.reason == "expired"):
+                reported = status if is_held else HOLD_EXPIRED
+                with self._messages.ensuring(held._request.number, "end", reported):
+                    yield reported
+            else:
+                yield None
 
     def _has_begun(self, held: HeldLock) -> bool:
         state = self._messages.state()

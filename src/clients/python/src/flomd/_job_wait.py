@@ -9,10 +9,8 @@ from ._request import Request, Terms
 from ._support import Deadline
 
 DEFAULT_WAIT = 60.0
-# After an outage, a question can overtake the report of an earlier run that has ended. A stated wait replaces the
-# first time, but raises it beyond the second only for a call with a run ID, because such calls take turns.
+# After an outage, a question can overtake the report of an earlier run. A stated wait replaces this time.
 LATE_REPORT_TIME = 5.0
-MAX_LATE_REPORT_TIME = 10.0
 FIRST_CHECK_INTERVAL = 0.1
 MAX_CHECK_INTERVAL = 1.0
 
@@ -95,8 +93,6 @@ class JobWait:
     def _tolerates_overrun(self) -> bool:
         """A run that has begun while this call was queued is just another holder of the lock."""
         limit = LATE_REPORT_TIME if self._stated is None else self._stated
-        if self.messages.parameters["runId"] is None:
-            limit = min(limit, MAX_LATE_REPORT_TIME)
         return not self._has_only_met_overrun or self._waited < limit
 
     def _busy(self, refusal: LockBusyError) -> LockBusyError:

@@ -3,6 +3,7 @@ package io.flomd.client;
 import io.flomd.client.connection.Connection;
 import io.flomd.client.connection.ConnectionRequest;
 import io.flomd.client.connection.LeaseRpc;
+import io.flomd.client.connection.Losses;
 import io.flomd.client.failover.Call;
 import io.flomd.client.failover.Refusals;
 import io.flomd.client.failover.WaitRule;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 public final class JobCall {
     /** The exit status that is recorded for work that has thrown an exception. */
     public static final int THROWN = 1;
+
+    /** The exit status that is recorded for work that has outlasted its hold time. */
+    public static final int HOLD_EXPIRED = 95;
 
     /** The lease of a job whose caller states none. It outlasts a crash and prompt restart of the server. */
     public static final Duration DEFAULT_LEASE = Duration.ofMinutes(2);
@@ -174,20 +178,28 @@ public final class JobCall {
             try {
                 work.run(lock);
             } catch (Throwable failure) {
-                endAfter(failure);
+                endAfter(failure, isHoldExpired(lock.loss()) ? HOLD_EXPIRED : THROWN);
                 throw failure;
             }
-            // Work that has lost its lock may have returned early, so the server's record of the loss stands.
+            // Work that has lost its lock may have returned early, so it is no success.
             if (lock.loss() != null) {
+                if (isHoldExpired(lock.loss())) {
+                    end(HOLD_EXPIRED);
+                }
                 return true;
             } else if (Thread.interrupted()) {
                 InterruptedException interrupted = new InterruptedException(describeInterruption());
-                endAfter(interrupted);
+                endAfter(interrupted, THROWN);
                 throw interrupted;
             }
             end(0);
             return true;
         }
+    }
+
+    /** Whether work that has ended after this loss has failed. The server records any other loss itself. */
+    public static boolean isHoldExpired(@Nullable LockLoss loss) {
+        return loss != null && Losses.isEndOfHoldTime(loss);
     }
 
     /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
@@ -437,9 +449,9 @@ public final class JobCall {
     }
 
     /** Reports that the work has thrown. A failure to do so is added to that exception. */
-    public void endAfter(Throwable failure) {
+    private void endAfter(Throwable failure, int status) {
         try {
-            end(THROWN);
+            end(status);
         } catch (FlomException unrecorded) {
             failure.addSuppressed(unrecorded);
         }
@@ -522,7 +534,7 @@ public final class JobCall {
      */
     private long pauseAfter(FlomMessage.LockAnswer answer) {
         LeaseReplyAttributes reply = answer.lease();
-        boolean isOverrun = verdictOf(answer) == JobVerdict.OVERRUN;
+        boolean isOverrun = verdictOf(answer) == JobVerdict.OVERRUN && !mayFollowEarlierRun();
         // Calls with different run IDs would wait side by side, and then run in a random order.
         boolean mayAskAgain = (isOverrun && !first.run().isNamed())
                 || (verdictOf(answer) == JobVerdict.HOST_WAITS && !caller.isLibrary());
@@ -531,6 +543,11 @@ public final class JobCall {
             return reply.leftMillis();
         }
         return isOverrun && elapsedMillis() < lateReportUntilMillis ? LATE_REPORT_CHECK_MILLIS : 0;
+    }
+
+    /** A caller that states a wait queues behind an earlier run, as it does behind any other holder. */
+    private boolean mayFollowEarlierRun() {
+        return wait.isStated() && !skipsRunUnderWay && !wait.isOver();
     }
 
     private void noteOutage() {
@@ -611,8 +628,12 @@ public final class JobCall {
                 requireRetryInTime();
                 yield verdict;
             }
-            case OVERRUN ->
-                throw new JobFailedException(describe() + ", so the run for " + first.run() + " cannot start");
+            case OVERRUN -> {
+                if (!mayFollowEarlierRun()) {
+                    throw new JobFailedException(describe() + ", so the run for " + first.run() + " cannot start");
+                }
+                yield verdict;
+            }
             case HOST_WAITS -> {
                 if (!caller.isLibrary()) {
                     throw busy();

@@ -36,7 +36,12 @@ final class JobWait {
     }
 
     boolean isLimited() {
-        return periodMillis != Long.MAX_VALUE || lockMillis != Long.MAX_VALUE;
+        return periodMillis != Long.MAX_VALUE || isStated();
+    }
+
+    /** Whether the request has a time limit that is not zero. */
+    boolean isStated() {
+        return lockMillis != Long.MAX_VALUE;
     }
 
     boolean isOver() {

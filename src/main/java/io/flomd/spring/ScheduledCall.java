@@ -116,13 +116,17 @@ final class ScheduledCall implements JobLock {
             TransactionWatch.beforeRelease(isCommitted -> end(isCommitted ? 0 : JobCall.THROWN));
         } else if (running().hasCommittedWholly() || running().isHeld()) {
             end(0);
+        } else {
+            onFailure();
         }
     }
 
-    /** Records a failure, unless the lock is lost. The server records that itself. */
+    /** Records a failure, unless the lock is lost before the end of its hold time. The server records that itself. */
     void onFailure() {
         if (running().isHeld()) {
             end(JobCall.THROWN);
+        } else if (running().hasOutlastedHold()) {
+            end(JobCall.HOLD_EXPIRED);
         }
     }
 

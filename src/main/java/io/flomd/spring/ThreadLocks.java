@@ -2,6 +2,7 @@ package io.flomd.spring;
 
 import io.flomd.client.FlomClient;
 import io.flomd.client.HoldRecord.Use;
+import io.flomd.client.JobCall;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.LossInterrupt;
@@ -105,6 +106,11 @@ final class ThreadLocks {
 
         boolean isHeld() {
             return used.stream().allMatch(lock -> lock.held().isHeld());
+        }
+
+        boolean hasOutlastedHold() {
+            return used.stream()
+                    .anyMatch(lock -> JobCall.isHoldExpired(lock.held().loss()));
         }
 
         /** Returns the fencing token. It does not grow after a loss, because it could overtake the next holder's. */
