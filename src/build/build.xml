@@ -13,6 +13,7 @@
     <include name="io/flomd/client/**"/>
     <include name="io/flomd/wire/**"/>
     <include name="io/flomd/resource/**"/>
+    <include name="io/flomd/cron/**"/>
     <include name="io/flomd/text/**"/>
     <include name="io/flomd/tls/**"/>
     <include name="io/flomd/http/**"/>
@@ -126,6 +127,7 @@
       </fileset>
       <zipfileset src="${com.google.code.gson:gson:jar}" includes="com/**/*.class"/>
       <zipfileset src="${org.yaml:snakeyaml:jar}" includes="org/**/*.class"/>
+      <zipfileset src="${org.springframework:spring-context:jar}" includes="org/springframework/scheduling/support/*Cron*.class"/>
     </zip>
     <java classname="com.eed3si9n.jarjar.Main" classpathref="maven.plugin.classpath" fork="true" failonerror="true">
       <jvmarg value="-XX:TieredStopAtLevel=1"/>

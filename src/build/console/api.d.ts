@@ -247,13 +247,25 @@ interface JobPage {
 interface Job {
   name: string;
   period?: string;
-  state: 'ok' | 'running' | 'failed' | 'overdue' | 'new';
+  state: 'ok' | 'running' | 'failed' | 'overdue' | 'nearly-full' | 'paused' | 'new';
   persistent: boolean;
   lastSuccess?: string;
   overdueAt?: string;
   runs: JobRun[];
   gaps: JobGap[];
   failureIndex?: number;
+  pause?: JobPause;
+}
+
+interface JobPause {
+  name: string;
+  until: string;
+  reason: string;
+}
+
+interface PauseChange {
+  pause: JobPause;
+  jobs: number;
 }
 
 interface JobGap {
@@ -261,6 +273,8 @@ interface JobGap {
   first: string;
   last: string;
   periods: number;
+  mayBeLonger?: boolean;
+  paused?: string;
 }
 
 interface JobRun {

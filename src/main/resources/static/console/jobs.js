@@ -13,7 +13,7 @@ import { view } from './view.js';
 const LIMIT = 100;
 /** The label and the colour of each state. */
 const STATES = {
-  ok: ['OK', 'good'], running: ['Running', 'busy'], failed: ['Failed', 'bad'], overdue: ['Overdue', 'warn'], 'nearly-full': ['Too many run IDs', 'warn'], new: ['No run yet', ''],
+  ok: ['OK', 'good'], running: ['Running', 'busy'], failed: ['Failed', 'bad'], overdue: ['Overdue', 'warn'], 'nearly-full': ['Too many run IDs', 'warn'], paused: ['Paused', ''], new: ['No run yet', ''],
 };
 const OUTCOMES = {
   succeeded: ['Succeeded', 'good'], running: ['Running', 'busy'], failed: ['Failed', 'bad'], lost: ['Lost its lock', 'bad'], 'not-started': ['Could not start', 'warn'],
@@ -75,16 +75,22 @@ const empty = ({ failing, name }) => (failing || name ? html`<div class="empty">
     <pre><code>flom -r /nightly --once-per=day -- nightly</code></pre></div>`);
 
 /** @param {JobGap} gap */
-const periods = ({ first, last }) => (first === last ? first : `${first} to ${last}`);
+const periods = ({ first, last, mayBeLonger }) => `${first === last ? first : `${first} to ${last}`}${mayBeLonger ? ' or later' : ''}`;
+
+/** @param {JobGap} gap */
+const absence = ({ paused, periods: number, mayBeLonger }) => `${paused ? 'Paused' : 'No run'}${
+  number > 1 ? ` in ${mayBeLonger ? 'at least ' : ''}${counted(number, 'period')}` : ''}${paused ? `: ${paused}` : ''}`;
 
 /**
- * Returns the attempts, newest first. The latest attempt of each run comes with the periods without a run that follow it.
+ * Returns the attempts and the periods without a run, newest first.
  *
  * @param {Job} one
+ * @returns {(JobRun | JobGap)[]}
  */
-const history = ({ runs, gaps }) => runs.map((run) => ({
-  run, gap: run === runs.find(({ id }) => id === run.id) ? gaps.find(({ after }) => after === run.id) : undefined,
-}));
+const history = ({ runs, gaps }) => [
+  ...runs.flatMap((run) => [...gaps.filter(({ after }) => run === runs.find(({ id }) => id === after)), run]),
+  ...gaps.filter(({ after }) => !runs.some(({ id }) => id === after)),
+];
 
 /**
  * Draws one mark for each attempt and each gap, oldest first. Their shapes differ, so that colour is not the only cue.
@@ -93,8 +99,9 @@ const history = ({ runs, gaps }) => runs.map((run) => ({
  */
 const strip = (one) => html`<span class="strip" role="img"
   aria-label=${`${one.runs.filter((run) => run.outcome === 'succeeded').length} of ${counted(one.runs.length, 'attempt')} succeeded`}>${
-  history(one).reverse().map(({ run, gap }) => html`<i class=${OUTCOMES[run.outcome][1]} title=${`${run.id}: ${outcome(run)}`}></i>${
-    gap ? html`<i class="skipped" title=${`${periods(gap)}: No run`}></i>` : nothing}`)}</span>`;
+  history(one).reverse().map((entry) => ('id' in entry
+    ? html`<i class=${OUTCOMES[entry.outcome][1]} title=${`${entry.id}: ${outcome(entry)}`}></i>`
+    : html`<i class="skipped" title=${`${periods(entry)}: ${absence(entry)}`}></i>`))}</span>`;
 
 /**
  * Renders the overview's section on failed and overdue jobs, which is absent while there are none.
@@ -129,10 +136,13 @@ const table = (items) => html`
 /** @param {Job} one */
 const details = (one) => html`
   <header class="page"><h1 class="long">${visible(one.name)}</h1>${badge(STATES[one.state])}
+    <button @click=${() => (mayChange() ? pause(one.name) : openAccess())}>Pause…</button>
+    ${one.pause ? html`<button @click=${() => (mayChange() ? resume(one) : openAccess())}>Resume…</button>` : nothing}
     <button @click=${() => (mayChange() ? forget(one.name) : openAccess())}>Forget…</button></header>
   ${inMemory(one)}
   <section aria-label="Summary"><dl class="facts wide">
     <dt>Runs</dt><dd>${schedule(one)}</dd>
+    ${one.pause ? html`<dt>Paused until</dt><dd>${moment(one.pause.until)}: ${visible(one.pause.reason)}</dd>` : nothing}
     <dt>Last success</dt><dd>${ago(one.lastSuccess)}</dd>
     <dt>Overdue after</dt><dd>${one.overdueAt ? moment(one.overdueAt) : 'never'}</dd>
     ${one.runs[0]?.outcome === 'running' ? html`<dt>Lock</dt><dd><a href=${link('resource', { name: one.name })}>Holder and waiters</a></dd>` : nothing}
@@ -141,13 +151,41 @@ const details = (one) => html`
     <table class="rows jobs"><thead><tr>
       <th scope="col">Run</th><th scope="col">Outcome</th><th scope="col">Holder</th>
       <th scope="col" class="c-short">Start</th><th scope="col" class="c-short">Duration</th></tr></thead>
-    <tbody>${history(one).map(({ run, gap }) => html`${gap ? html`<tr>
-      <td>${periods(gap)}</td><td colspan="4" class="quiet">No run${gap.periods > 1 ? ` in ${counted(gap.periods, 'period')}` : ''}</td></tr>` : nothing}<tr>
-      <td>${run.id} ${run.attempt > 1 ? html`<span class="tag">attempt ${run.attempt}</span>` : nothing}</td>
-      <td>${badge([outcome(run), OUTCOMES[run.outcome][1]])}</td>
-      <td>${visible(run.holder)}</td>
-      <td data-label="started"><time datetime=${run.start} title=${moment(run.start)}>${stamp(run.start)}</time></td>
-      <td data-label="ran for">${duration(run.durationMillis)}</td></tr>`)}</tbody></table></section>`;
+    <tbody>${history(one).map((entry) => ('id' in entry ? attempt(entry) : html`<tr>
+      <td>${periods(entry)}</td><td colspan="4" class="quiet">${visible(absence(entry))}</td></tr>`))}</tbody></table></section>`;
+
+/** @param {JobRun} run */
+const attempt = (run) => html`<tr>
+  <td>${run.id} ${run.attempt > 1 ? html`<span class="tag">attempt ${run.attempt}</span>` : nothing}</td>
+  <td>${badge([outcome(run), OUTCOMES[run.outcome][1]])}</td>
+  <td>${visible(run.holder)}</td>
+  <td data-label="started"><time datetime=${run.start} title=${moment(run.start)}>${stamp(run.start)}</time></td>
+  <td data-label="ran for">${duration(run.durationMillis)}</td></tr>`;
+
+/** @param {string} name */
+const pause = (name) => confirm({
+  title: 'Pause the job',
+  why: 'Shown in the history of the job',
+  load: () => load(name),
+  about: () => html`<p>No attempt of <b class="long">${visible(name)}</b> or of a job below it will start. A run that is under way will finish.</p>`,
+  fields: () => html`<label for="pause-time">Time</label>
+    <input id="pause-time" name="for" required pattern="[0-9]+(\\.[0-9]+)?[smhd]" autocomplete="off" placeholder="30m, 2h or 3d">`,
+  act: (reason, form) => /** @type {Promise<PauseChange>} */ (ask(`jobs/${segment(name)}/pause`, { reason, for: form.get('for') }, { method: 'PUT' })),
+  done: (change) => `${visible(name)} is paused until ${moment(change.pause.until)}.`,
+});
+
+/** @param {Job} one */
+function resume(one) {
+  const name = one.pause?.name ?? one.name;
+  confirm({
+    title: 'Resume the job',
+    why: 'Written to the log',
+    load: () => load(one.name),
+    about: () => html`<p>This ends the pause of <b class="long">${visible(name)}</b> and of the jobs below it. Each runs at its next call.</p>`,
+    act: (reason) => ask(`jobs/${segment(name)}/pause`, { reason }, { method: 'DELETE' }),
+    done: () => `${visible(name)} is resumed.`,
+  });
+}
 
 /** @param {string} name */
 const forget = (name) => confirm({

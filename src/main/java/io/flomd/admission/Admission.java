@@ -6,11 +6,14 @@ import io.flomd.engine.LeaseBounds;
 import io.flomd.engine.LockEngine;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.LockMode;
+import io.flomd.resource.ResourceName;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Compound;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockTimes;
 import io.flomd.text.TimeWithUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -55,9 +58,20 @@ public record Admission(LockEngine engine, AccessControl access, LeaseBounds bou
 
     /** Decides a message about a scheduled job. Returns null if it may be submitted. */
     public @Nullable Verdict ofJob(AccessSubject subject, JobMessage message) {
-        AcquireRequest lock = new AcquireRequest(message.job(), LockMode.EX, 0, false, true, 0);
-        // A report concerns only the caller's own attempt, and a holder must always be able to finish.
-        return message.step().isReport() || access.allowsLock(subject, lock) ? null : denial(subject, lock);
+        if (message.step().isReport()) {
+            // A report concerns only the caller's own attempt, and a holder must always be able to finish.
+            return null;
+        }
+        // The record may have a twin of the caller's name, for which other rules apply.
+        List<ResourceName> names = new ArrayList<>(List.of(message.job()));
+        engine.query(table -> table.jobs().recordsOf(message.job())).forEach(job -> names.add(job.name()));
+        for (ResourceName name : names) {
+            AcquireRequest lock = new AcquireRequest(name, LockMode.EX, 0, false, true, 0);
+            if (!access.allowsLock(subject, lock)) {
+                return denial(subject, lock);
+            }
+        }
+        return null;
     }
 
     private static Verdict denial(AccessSubject subject, AcquireRequest lock) {

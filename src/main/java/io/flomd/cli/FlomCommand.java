@@ -2,6 +2,7 @@ package io.flomd.cli;
 
 import io.flomd.cli.admin.ForgetCommand;
 import io.flomd.cli.admin.JobsCommand;
+import io.flomd.cli.admin.PauseCommand;
 import io.flomd.cli.admin.ReleaseCommand;
 import io.flomd.cli.admin.ShowCommand;
 import io.flomd.cli.options.Action;
@@ -151,6 +152,8 @@ public final class FlomCommand {
             case RELEASE_KEY -> releaseKey(settings, trace, String.valueOf(line.text(Options.RELEASE_KEY)));
             case RELEASE -> new ReleaseCommand(http, line, output).run();
             case FORGET -> new ForgetCommand(http, line, output).run();
+            case PAUSE -> new PauseCommand(http, line, output).pause();
+            case RESUME -> new PauseCommand(http, line, output).resume();
             case SHOW -> show(settings, http);
             case JOBS -> new JobsCommand(http, settings, output, trace.seesWaits()).run();
             case CONSOLE -> {

@@ -66,12 +66,17 @@ final class ScheduledRun {
             if (lock != null) {
                 call.warnings().forEach(this::warn);
                 showProgress(call.describePeriod());
-            } else if (call.warnings().isEmpty() || settings.line.has(Options.QUIET)) {
-                showProgress(call.describe());
-            } else {
-                call.warnings().forEach(this::warn);
+                return lock;
+            } else if (!call.warnings().isEmpty()) {
+                // The success may not have done this caller's work.
+                throw CommandFailure.withStatus(
+                        settings.status(ExitCase.FAILED), line(String.join("; ", call.warnings())));
             }
-            return lock;
+            showProgress(call.describe());
+            if (call.isPaused()) {
+                throw CommandFailure.silent(settings.status(ExitCase.PAUSED));
+            }
+            return null;
         } catch (FlomException e) {
             throw failure(e);
         } catch (IllegalArgumentException e) {

@@ -12,6 +12,7 @@ import io.flomd.client.transport.Times;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobMessage.Step;
 import io.flomd.resource.JobPeriod;
+import io.flomd.resource.JobSchedule;
 import io.flomd.resource.JobVerdict;
 import io.flomd.resource.LockMode;
 import io.flomd.text.EscapedText;
@@ -202,7 +203,7 @@ public final class JobCall {
         return loss != null && Losses.isEndOfHoldTime(loss);
     }
 
-    /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere. */
+    /** Acquires the lock and begins an attempt. Returns null if the run has succeeded elsewhere or is paused. */
     public @Nullable HeldLock acquire() throws InterruptedException {
         JobLock.Plain lock = new JobLock.Plain(client);
         return begin(lock) ? lock.held() : null;
@@ -249,7 +250,23 @@ public final class JobCall {
                 releaseUnused(lock);
             }
         }
+        if (!hasBegun && waitsForTwin()) {
+            awaitTwin();
+        }
         return hasBegun;
+    }
+
+    /** An attempt that is under way although this caller got the lock has another spelling of the job's name. */
+    private boolean waitsForTwin() {
+        return verdict == JobVerdict.RUNNING && !caller.isLibrary() && request.mayWait() && !wait.isOver();
+    }
+
+    private void awaitTwin() throws InterruptedException {
+        for (long pause = FIRST_ATTEMPT_CHECK_MILLIS; waitsForTwin(); pause = Math.min(2 * pause, RETRY_CHECK_MILLIS)) {
+            client.calls.pause(Math.min(pause, wait.forLockMillis()));
+            serverWait().connect(client);
+            ask(Step.CHECK, wait.forServerMillis());
+        }
     }
 
     private boolean beginUnder(JobLock lock) throws InterruptedException {
@@ -264,7 +281,7 @@ public final class JobCall {
                     throw lost;
                 }
             }
-        } else if (!isSettled(verdict) && !startOver()) {
+        } else if (!isSettled(verdict) && !waitsForTwin() && !startOver()) {
             throw whyNotBegun();
         }
         return false;
@@ -373,6 +390,7 @@ public final class JobCall {
     private boolean isSettled(@Nullable JobVerdict answer) {
         return answer == JobVerdict.SUCCEEDED
                 || answer == JobVerdict.FAILED
+                || answer == JobVerdict.PAUSED
                 || (answer == JobVerdict.RUNNING && skipsRunUnderWay);
     }
 
@@ -410,9 +428,18 @@ public final class JobCall {
         return List.copyOf(warnings);
     }
 
+    /** Whether the call was skipped because an operator has paused the job. */
+    public boolean isPaused() {
+        return verdict == JobVerdict.PAUSED;
+    }
+
     /** Says which period a success of this call uses up. Returns null for a named run. */
     public @Nullable String describePeriod() {
         JobPeriod period = first.period();
+        JobSchedule schedule = first.schedule();
+        if (schedule != null && !first.run().isNamed()) {
+            return subject() + "this is the run for " + first.run() + "; the next one is " + schedule.run(1);
+        }
         return period == null || first.run().isNamed()
                 ? null
                 : subject() + "this is the run for " + first.run() + "; its success uses up the period "
@@ -567,10 +594,22 @@ public final class JobCall {
         FlomMessage.LockAnswer answer =
                 send(step, 0, Call.begin(client.settings(), true).waiting(rule));
         wait.onAnswer();
-        if (step == Step.CHECK && verdictOf(answer) == JobVerdict.REFUSED && acceptsPlainCheck(rule)) {
+        if (verdictOf(answer) == JobVerdict.REFUSED && first.isScheduled()) {
+            requireSchedules(answer);
+        } else if (step == Step.CHECK && verdictOf(answer) == JobVerdict.REFUSED && acceptsPlainCheck(rule)) {
             throw serverTooOld();
         }
         return answer;
+    }
+
+    /** A server before 2.0.0 takes a schedule for a misspelt period, and quotes it. */
+    private void requireSchedules(FlomMessage.LockAnswer refusal) {
+        if (Refusals.why(Objects.requireNonNull(refusal.lease())).startsWith("'" + JobSchedule.PREFIX)) {
+            throw new FlomException(
+                    ReturnCode.PROTOCOL_LEVEL_MISMATCH,
+                    subject()
+                            + "the server cannot use a cron expression as a period; upgrade every server to flomd 2.0.0 or later, and let the table level rise to 8");
+        }
     }
 
     /**
@@ -601,7 +640,11 @@ public final class JobCall {
     }
 
     private static @Nullable JobVerdict verdictOf(FlomMessage.LockAnswer answer) {
-        return answer.lease() == null ? null : JobVerdict.of(answer.lease().state());
+        JobVerdict stated =
+                answer.lease() == null ? null : JobVerdict.of(answer.lease().state());
+        return stated == JobVerdict.HOST_WAITS && JobVerdict.PAUSED_ELEMENT.equals(answer.element())
+                ? JobVerdict.PAUSED
+                : stated;
     }
 
     /** Returns {@link JobVerdict#FAILED} only if this caller can wait for the next attempt. */
@@ -638,6 +681,14 @@ public final class JobCall {
                 if (!caller.isLibrary()) {
                     throw busy();
                 }
+                yield verdict;
+            }
+            case PAUSED -> {
+                if (caller.isLibrary() && first.run().isNamed()) {
+                    // No later call would do the work of this run ID.
+                    throw busy();
+                }
+                warnings.clear();
                 yield verdict;
             }
             case AT_LIMIT, REFUSED ->

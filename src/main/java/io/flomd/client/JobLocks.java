@@ -2,9 +2,12 @@ package io.flomd.client;
 
 import io.flomd.client.failover.Call;
 import io.flomd.client.transport.Times;
+import io.flomd.cron.Timetable;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,5 +99,16 @@ public final class JobLocks {
      */
     public static void beginShutdown(FlomClient client) {
         client.beginShutdown();
+    }
+
+    /**
+     * Returns the periods between the times of Spring's scheduler.
+     *
+     * @param next returns the first second since the epoch after a given one at which the expression fires in this
+     *     zone, or {@link Long#MAX_VALUE}
+     * @throws IllegalArgumentException if the expression can fire twice in a minute, or never does
+     */
+    public static OncePer oncePerSpringTime(String expression, ZoneId zone, LongUnaryOperator next) {
+        return OncePer.of(Timetable.ofSpring(expression, next)).inZone(zone);
     }
 }

@@ -1,8 +1,10 @@
 package io.flomd.client;
 
 import io.flomd.client.transport.Times;
+import io.flomd.cron.Timetable;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobPeriod;
+import io.flomd.resource.JobSchedule;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
 import io.flomd.text.TimeWithUnit;
@@ -17,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Says how often a scheduled job runs, however many clients call it; see {@link FlomClient#runOnce}. Immutable.
  *
- * <p>A call belongs to the calendar period in which it begins, by the caller's clock. A call in the last five seconds
- * of a period counts for the next one, because schedulers can fire early.
+ * <p>A call belongs to the period in which it begins, by the caller's clock. A call in the last five seconds of a
+ * period counts for the next one, because schedulers can fire early.
  */
 public final class OncePer {
     private static final long MINUTE_MILLIS = 60_000;
@@ -27,6 +29,7 @@ public final class OncePer {
     private static final long TRIGGER_MARGIN_MILLIS = 2_000;
 
     private final @Nullable JobPeriod period;
+    private final @Nullable Timetable timetable;
     private final @Nullable RunId named;
     private final int retries;
     private final long retryAfterMillis;
@@ -38,12 +41,14 @@ public final class OncePer {
 
     private OncePer(
             @Nullable JobPeriod period,
+            @Nullable Timetable timetable,
             @Nullable RunId named,
             int retries,
             long retryAfterMillis,
             long overdueMillis,
             @Nullable UtcOffsets zone) {
         this.period = period;
+        this.timetable = timetable;
         this.named = named;
         this.retries = retries;
         this.retryAfterMillis = retryAfterMillis;
@@ -54,14 +59,21 @@ public final class OncePer {
     /**
      * Runs a job once in each period.
      *
-     * @param period {@code minute}, {@code hour}, {@code day}, {@code week}, {@code month}, or a time that divides an
-     *     hour or a day, such as {@code 15m}. Its beginning may follow, as in {@code day@23:00}. Spellings such as
-     *     {@code daily} and {@code 15min} are accepted too
+     * @param period the five fields of a cron expression, such as {@code 0 3 * * 1-5}, whose periods run from one
+     *     scheduled time to the next. It is read as by Debian's cron. Otherwise {@code minute}, {@code hour},
+     *     {@code day}, {@code week}, {@code month}, or a time that divides an hour or a day, such as {@code 15m}. Its
+     *     beginning may follow, as in {@code day@23:00}. Spellings such as {@code daily} and {@code 15min} are accepted
+     *     too
      * @throws IllegalArgumentException if the period is invalid
      */
     public static OncePer period(String period) {
-        JobPeriod parsed = JobPeriod.parse(period);
-        return new OncePer(parsed, null, 0, 0, 0, null);
+        return JobPeriod.isExpression(period)
+                ? of(Timetable.ofDebian(period))
+                : new OncePer(JobPeriod.parse(period), null, null, 0, 0, 0, null);
+    }
+
+    static OncePer of(Timetable timetable) {
+        return new OncePer(null, timetable, null, 0, 0, 0, null);
     }
 
     /**
@@ -70,7 +82,7 @@ public final class OncePer {
      * @param id 1 to 100 ASCII letters, digits and the characters {@code ._:/+=@-}
      */
     public static OncePer runId(String id) {
-        return new OncePer(null, RunId.named(id), 0, 0, 0, null);
+        return new OncePer(null, null, RunId.named(id), 0, 0, 0, null);
     }
 
     /**
@@ -78,7 +90,7 @@ public final class OncePer {
      * says when the job is overdue.
      */
     public OncePer withRunId(String id) {
-        return new OncePer(period, RunId.named(id), retries, retryAfterMillis, overdueMillis, zone);
+        return new OncePer(period, timetable, RunId.named(id), retries, retryAfterMillis, overdueMillis, zone);
     }
 
     /**
@@ -90,7 +102,7 @@ public final class OncePer {
             throw new IllegalArgumentException(
                     "the number of retries is " + count + "; expected 0 to " + JobMessage.MAX_RETRIES);
         }
-        return new OncePer(period, named, count, retryAfterMillis, overdueMillis, zone);
+        return new OncePer(period, timetable, named, count, retryAfterMillis, overdueMillis, zone);
     }
 
     /**
@@ -104,12 +116,13 @@ public final class OncePer {
             throw new IllegalArgumentException("the time between attempts is " + TimeWithUnit.of(millis)
                     + "; expected 0 to " + TimeWithUnit.of(JobMessage.MAX_RETRY_AFTER_MILLIS));
         }
-        return new OncePer(period, named, retries, millis, overdueMillis, zone).withRetries(count);
+        return new OncePer(period, timetable, named, retries, millis, overdueMillis, zone).withRetries(count);
     }
 
     /**
-     * Returns a copy whose job is overdue this long after its last success. The default is one and a half periods. The
-     * server keeps a stated time until a caller states another one, or has another length of period.
+     * Returns a copy whose job is overdue this long after its last success. By default, a cron expression says when a
+     * run is missing, and a calendar period allows one and a half periods. The server keeps a stated time until a
+     * caller states another one, or has another length of period.
      */
     public OncePer overdueAfter(Duration time) {
         long millis = Times.millis(time);
@@ -117,22 +130,38 @@ public final class OncePer {
             throw new IllegalArgumentException("the overdue time is " + TimeWithUnit.of(millis) + "; expected 1ms to "
                     + TimeWithUnit.of(JobMessage.MAX_OVERDUE_MILLIS));
         }
-        return new OncePer(period, named, retries, retryAfterMillis, millis, zone);
+        return new OncePer(period, timetable, named, retries, retryAfterMillis, millis, zone);
     }
 
     /**
-     * Returns a copy that uses the calendar of this zone instead of the JVM's. Periods of up to an hour always use UTC.
+     * Returns a copy that uses the calendar of this zone instead of the JVM's. Calendar periods of up to an hour always
+     * use UTC.
      */
     public OncePer inZone(ZoneId other) {
         return withOffsets(UtcOffsets.of(Objects.requireNonNull(other)));
     }
 
     OncePer withOffsets(UtcOffsets other) {
-        return new OncePer(period, named, retries, retryAfterMillis, overdueMillis, other);
+        return new OncePer(period, timetable, named, retries, retryAfterMillis, overdueMillis, other);
     }
 
     /** Returns the first message of a call that begins at this time. */
     JobMessage firstMessage(ResourceName job, long caller, long nowMillis) {
+        if (timetable != null) {
+            JobSchedule schedule = scheduleAt(timetable, nowMillis);
+            return new JobMessage(
+                    JobMessage.Step.CHECK,
+                    job,
+                    null,
+                    named == null ? schedule.run(0) : named,
+                    caller,
+                    nowMillis,
+                    retries,
+                    overdueMillis,
+                    0,
+                    JobMessage.Details.NONE,
+                    schedule);
+        }
         RunId run = named == null && period != null
                 ? period.runAt(minuteOf(period, nowMillis))
                 : Objects.requireNonNull(named);
@@ -156,7 +185,10 @@ public final class OncePer {
 
     /** Returns how long a call that begins at this time may wait; {@link Long#MAX_VALUE} for no limit. */
     long waitMillis(long nowMillis) {
-        if (period == null) {
+        if (timetable != null) {
+            JobSchedule schedule = scheduleAt(timetable, nowMillis);
+            return schedule.millis(1) - (named == null ? nowMillis : schedule.millis(0));
+        } else if (period == null) {
             return Long.MAX_VALUE;
         } else if (named != null) {
             return period.minutes() * MINUTE_MILLIS;
@@ -169,7 +201,7 @@ public final class OncePer {
      * if the previous call has not returned by then.
      */
     long libraryWaitMillis(long nowMillis) {
-        return period == null ? Long.MAX_VALUE : waitMillis(nowMillis) - TRIGGER_MARGIN_MILLIS;
+        return period == null && timetable == null ? Long.MAX_VALUE : waitMillis(nowMillis) - TRIGGER_MARGIN_MILLIS;
     }
 
     /**
@@ -178,6 +210,10 @@ public final class OncePer {
     @Nullable
     String advice(long nowMillis) {
         return period == null || named != null ? null : period.adviceFor(minuteOf(period, nowMillis));
+    }
+
+    private JobSchedule scheduleAt(Timetable times, long nowMillis) {
+        return times.scheduleAt(nowMillis, localZone()::at);
     }
 
     private long minuteOf(JobPeriod of, long nowMillis) {
@@ -190,11 +226,15 @@ public final class OncePer {
     }
 
     private UtcOffsets zoneOf(JobPeriod of) {
-        return of.isUtc() ? UtcOffsets.of(ZoneOffset.UTC) : zone == null ? UtcOffsets.of(ZoneId.systemDefault()) : zone;
+        return of.isUtc() ? UtcOffsets.of(ZoneOffset.UTC) : localZone();
+    }
+
+    private UtcOffsets localZone() {
+        return zone == null ? UtcOffsets.of(ZoneId.systemDefault()) : zone;
     }
 
     @Override
     public String toString() {
-        return named == null ? "once per " + period : "once for " + named;
+        return named == null ? "once per " + (timetable == null ? period : timetable) : "once for " + named;
     }
 }

@@ -26,6 +26,13 @@ public final class JsonObject {
         this.members = members;
     }
 
+    /** Returns a copy with this string member. */
+    public JsonObject with(String name, String text) {
+        com.google.gson.JsonObject copy = members.deepCopy();
+        copy.addProperty(name, text);
+        return new JsonObject(copy);
+    }
+
     /** Returns a string member, or a numeric member as text. The result is empty if the member is absent. */
     public String text(String name) {
         return text(members.get(name));

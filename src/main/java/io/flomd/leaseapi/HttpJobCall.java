@@ -1,12 +1,17 @@
 package io.flomd.leaseapi;
 
+import io.flomd.cron.Timetable;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobPeriod;
+import io.flomd.resource.JobSchedule;
 import io.flomd.resource.RunId;
+import io.flomd.text.BoundedText;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRequest;
+import io.flomd.web.ProblemType;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpJobCall {
     private final ApiRequest request;
     private final @Nullable JobPeriod period;
+    private final @Nullable JobSchedule schedule;
     private final @Nullable RunId named;
     private final long beganMillis;
     private final long elapsedMillis;
@@ -26,13 +32,22 @@ final class HttpJobCall {
     /** @throws ApiProblem if a parameter is invalid */
     HttpJobCall(ApiRequest request) {
         this.request = request;
-        this.period = request.find(JobParameters.PERIOD).orElse(null);
+        String text = request.find(JobParameters.PERIOD).orElse(null);
         this.named = request.find(JobParameters.RUN_ID).orElse(null);
-        if (period == null && named == null) {
+        if (text == null && named == null) {
             throw ApiProblem.parameter("period", null, "a period such as day, a runId, or both");
         }
         OffsetDateTime began = request.get(JobParameters.BEGAN);
         this.beganMillis = began.toInstant().toEpochMilli();
+        boolean isExpression = text != null && JobPeriod.isExpression(text);
+        if (!isExpression && request.find(JobParameters.OFFSETS).isPresent()) {
+            throw ApiProblem.parameter("period", text, "a cron expression, because offsets is given");
+        }
+        this.period = text == null || isExpression ? null : periodOf(text);
+        this.schedule = text != null && isExpression
+                ? scheduleOf(
+                        text, beganMillis, request.find(JobParameters.OFFSETS).orElse(List.of(began)))
+                : null;
         this.elapsedMillis =
                 request.find(JobParameters.ELAPSED).orElse(Duration.ZERO).toMillis();
         this.offsetSeconds =
@@ -40,9 +55,38 @@ final class HttpJobCall {
         this.minute = Math.floorDiv(JobPeriod.secondOfCall(beganMillis) + offsetSeconds, 60);
     }
 
+    private static JobPeriod periodOf(String text) {
+        try {
+            return JobPeriod.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw ApiProblem.parameter("period", text, JobPeriod.ALLOWED);
+        }
+    }
+
+    private static JobSchedule scheduleOf(String text, long beganMillis, List<OffsetDateTime> offsets) {
+        try {
+            return Timetable.ofDebian(text).scheduleAt(beganMillis, instant -> offsetAt(instant, offsets));
+        } catch (IllegalArgumentException e) {
+            throw ApiProblem.of(
+                    ProblemType.BAD_PARAMETER, "period", BoundedText.of(text), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static int offsetAt(long instant, List<OffsetDateTime> offsets) {
+        OffsetDateTime latest = offsets.get(0);
+        for (OffsetDateTime change : offsets) {
+            latest = change.toEpochSecond() <= instant ? change : latest;
+        }
+        return latest.getOffset().getTotalSeconds();
+    }
+
     /** @throws ApiProblem if a parameter is invalid */
     JobMessage message(JobMessage.Step step) {
-        RunId run = named == null ? Objects.requireNonNull(period).runAt(minute) : named;
+        RunId run = named != null
+                ? named
+                : schedule != null
+                        ? schedule.run(0)
+                        : Objects.requireNonNull(period).runAt(minute);
         long stated =
                 request.find(JobParameters.OVERDUE_AFTER).orElse(Duration.ZERO).toMillis();
         long startMillis = period == null || named != null ? 0 : millisOf(run.boundary() + period.shift());
@@ -56,7 +100,8 @@ final class HttpJobCall {
                 request.find(JobParameters.RETRIES).orElse(0L).intValue(),
                 stated == 0 && period != null ? period.overdueMillis() : stated,
                 0,
-                new JobMessage.Details(0, startMillis, 0, stated != 0));
+                new JobMessage.Details(0, startMillis, 0, stated != 0),
+                schedule);
         int status =
                 step == JobMessage.Step.END ? request.get(JobParameters.STATUS).intValue() : 0;
         return first.next(step, elapsedMillis, status);
@@ -64,6 +109,9 @@ final class HttpJobCall {
 
     /** Whether the call has outlasted its period. A named run has the length of one period. */
     boolean isLate() {
+        if (schedule != null) {
+            return elapsedMillis >= schedule.millis(1) - (named == null ? beganMillis : schedule.millis(0));
+        }
         return period != null
                 && elapsedMillis
                         >= (named == null

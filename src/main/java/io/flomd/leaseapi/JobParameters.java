@@ -9,6 +9,8 @@ import io.flomd.web.ApiParameter;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class JobParameters {
     /** The year is limited because a run stores its minute in 32 bits. */
     private static final String TIME = "^[12][0-9]{3}-.*$";
+
+    private static final int MAX_OFFSETS = 20;
 
     static final ApiParameter<ResourceName> RESOURCE = new ApiParameter<>(
             "resource",
@@ -25,13 +29,23 @@ final class JobParameters {
             ApiParameter.schema("string").put("minLength", 1),
             ResourceKind.LOCK::nameOf);
 
-    static final ApiParameter<JobPeriod> PERIOD = new ApiParameter<>(
+    /** {@link HttpJobCall} reads the text, so that it can say what is wrong with an expression. */
+    static final ApiParameter<String> PERIOD = new ApiParameter<>(
             "period",
-            "How often the job runs, such as day, 15m or day@23:00; required without runId",
+            "How often the job runs, such as 0 3 * * 1-5, day or 15m; required without runId",
             JobPeriod.ALLOWED,
             false,
             ApiParameter.schema("string"),
-            text -> parsed(text, JobPeriod::parse));
+            text -> text);
+
+    static final ApiParameter<List<OffsetDateTime>> OFFSETS = new ApiParameter<>(
+            "offsets",
+            "For a cron expression, the caller's time zone from a year ago to a year ahead: a time with the offset at the start, and each moment of a change with the new offset. By default, the offset of began always applies",
+            "1 to " + MAX_OFFSETS
+                    + " ascending times with offsets, separated by commas, such as 2026-01-01T00:00:00+01:00,2026-03-29T03:00:00+02:00",
+            false,
+            ApiParameter.schema("string"),
+            text -> parsed(text, JobParameters::offsets));
 
     static final ApiParameter<RunId> RUN_ID = ApiParameter.form(
             "runId",
@@ -69,7 +83,7 @@ final class JobParameters {
 
     static final ApiParameter<Duration> OVERDUE_AFTER = ApiParameter.time(
             "overdueAfter",
-            "How long after its last success the job is overdue, one and a half periods by default",
+            "How long after its last success the job is overdue; by default, the expression or one and a half periods decide",
             Duration.ofMillis(1),
             Duration.ofMillis(JobMessage.MAX_OVERDUE_MILLIS));
 
@@ -78,6 +92,18 @@ final class JobParameters {
             .asRequired();
 
     private JobParameters() {}
+
+    private static List<OffsetDateTime> offsets(String text) {
+        List<OffsetDateTime> changes = new ArrayList<>();
+        for (String part : text.split(",", -1)) {
+            OffsetDateTime change = OffsetDateTime.parse(part);
+            if (changes.size() == MAX_OFFSETS || changes.stream().anyMatch(earlier -> !change.isAfter(earlier))) {
+                throw new IllegalArgumentException("the offsets are too many or do not ascend");
+            }
+            changes.add(change);
+        }
+        return changes;
+    }
 
     private static <T> @Nullable T parsed(String text, Function<String, T> parser) {
         try {

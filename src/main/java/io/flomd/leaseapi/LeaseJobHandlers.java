@@ -52,11 +52,12 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
     }
 
     private ApiRoute route(Step step, ApiRoute route, String result) {
-        return (step.isReport() ? route : route.problems(ProblemType.DENIED, ProblemType.AT_LIMIT))
+        return (step.isReport() ? route : route.problems(ProblemType.DENIED, ProblemType.AT_LIMIT, ProblemType.BUSY))
                 .role(Role.CLIENT)
                 .header(LeaseParameters.SECRET)
                 .body(JobParameters.RESOURCE, JobParameters.PERIOD, JobParameters.RUN_ID, JobParameters.CALL)
                 .body(JobParameters.BEGAN, JobParameters.ELAPSED, JobParameters.RETRIES, JobParameters.OVERDUE_AFTER)
+                .body(JobParameters.OFFSETS)
                 .problems(ProblemType.JOB_REFUSED, ProblemType.NOT_READY, ProblemType.NOT_CONFIRMED)
                 .answer(HttpStatus.OK, result, LeaseModel.RunState.class)
                 .answersOnEventLoop(request -> tell(step, request));
@@ -69,6 +70,10 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
         Verdict refusal = admission.ofJob(lease.subject(), message);
         if (refusal != null) {
             throw LeaseResponses.notAdmitted(refusal);
+        }
+        JobAnswer early = answers.beforeSubmitting(message);
+        if (early != null) {
+            return Mono.just(respond(call, message, early));
         }
         long wallMillis = clock.wallMillis();
         return lease.ask(handle -> handle.tellJob(message, wallMillis)).map(reply -> {
@@ -83,6 +88,8 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
             throw ApiProblem.of(ProblemType.JOB_REFUSED, REFUSES + answer.reason());
         } else if (verdict == JobVerdict.AT_LIMIT) {
             throw ApiProblem.of(ProblemType.AT_LIMIT, REFUSES + answer.reason());
+        } else if (verdict == JobVerdict.PAUSED) {
+            return respondToPause(message, answer.reason() + " (" + answer.holder() + ")");
         }
         // A call that an outage has delayed must not take the lock from the callers of the next period.
         boolean isLate = message.step() == Step.CHECK && verdict == JobVerdict.DUE && call.isLate();
@@ -95,6 +102,18 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
                                 ? "the period ended before the run for " + message.run() + " could start"
                                 : answer.reason(),
                         answer.holder(),
-                        LeaseResponses.both(answer.warning(), verdict == JobVerdict.STARTED ? call.advice() : null)));
+                        LeaseResponses.both(answer.warning(), verdict == JobVerdict.STARTED ? call.advice() : null),
+                        null));
+    }
+
+    /** Uses answers that a client needs no knowledge of pauses for: it skips a period, and fails for a run ID. */
+    private static ApiRoute.Reply respondToPause(JobMessage message, String detail) {
+        if (message.run().isNamed()) {
+            throw ApiProblem.because(ProblemType.BUSY, MeterNames.of(JobVerdict.PAUSED), detail);
+        }
+        return new ApiRoute.Reply(
+                HttpStatus.OK,
+                new LeaseModel.RunState(
+                        MeterNames.of(JobVerdict.RUNNING), message.run().toString(), detail, null, null, true));
     }
 }

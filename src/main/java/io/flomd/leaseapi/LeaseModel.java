@@ -139,13 +139,15 @@ final class LeaseModel {
      * @param state due, late, running, started, recorded, succeeded, failed or overrun
      * @param run the name of the caller's period, or its run ID
      * @param holder the client whose attempt the detail describes
+     * @param paused true if the state is running only because an operator has paused the job; otherwise absent
      */
     record RunState(
             String state,
             String run,
             String detail,
             @Nullable String holder,
-            @Nullable String warning) {}
+            @Nullable String warning,
+            @Nullable Boolean paused) {}
 
     record EndedLease(String session) {}
 

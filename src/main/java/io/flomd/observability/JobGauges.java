@@ -5,6 +5,7 @@ import io.flomd.engine.LockEngine;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
+import io.flomd.table.model.JobStatus;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
@@ -36,8 +37,9 @@ public final class JobGauges {
         add(meters, LockMeters.JOB_LAST_SUCCESS, job -> job.successMillis() / MILLIS);
         add(meters, LockMeters.JOB_LAST_DURATION, this::lastDuration);
         add(meters, LockMeters.JOB_FAILED, job -> job.hasFailed(clock.wallMillis()) ? 1 : 0);
-        add(meters, LockMeters.JOB_OVERDUE, job -> job.isOverdue(clock.wallMillis()) ? 1 : 0);
-        add(meters, LockMeters.JOB_NEARLY_FULL, job -> isNearlyFull(job) ? 1 : 0);
+        add(meters, LockMeters.JOB_OVERDUE, job -> statusOf(job).isOverdue() ? 1 : 0);
+        add(meters, LockMeters.JOB_PAUSED, job -> statusOf(job).pause() == null ? 0 : 1);
+        add(meters, LockMeters.JOB_NEARLY_FULL, job -> statusOf(job).isNearlyFull() ? 1 : 0);
         add(meters, LockMeters.JOB_RUNNING, job -> job.running() == null ? 0 : 1);
         meters.gauge(LockMeters.JOBS, () -> updateSeries(isReady.getAsBoolean()));
     }
@@ -46,8 +48,8 @@ public final class JobGauges {
         families.add(new Family(meter, meters.multiGauge(meter), value));
     }
 
-    private boolean isNearlyFull(JobHistory job) {
-        return engine.query(table -> table.jobs().isNearlyFull(job.name(), clock.wallMillis()));
+    private JobStatus statusOf(JobHistory job) {
+        return engine.query(table -> table.jobs().statusOf(job, clock.wallMillis()));
     }
 
     private double lastDuration(JobHistory job) {

@@ -59,7 +59,8 @@ public enum LockMeters implements MeterDocumentation {
             GAUGE,
             "1 if the job's last run failed, was lost or could not be started, and no retry is running",
             Tag.RESOURCE),
-    JOB_OVERDUE("flom.job.overdue", GAUGE, "1 if the job has not succeeded within its overdue time", Tag.RESOURCE),
+    JOB_OVERDUE("flom.job.overdue", GAUGE, "1 if the job was not called or has not succeeded in time", Tag.RESOURCE),
+    JOB_PAUSED("flom.job.paused", GAUGE, "1 while an operator's pause covers the job", Tag.RESOURCE),
     JOB_NEARLY_FULL(
             "flom.job.nearly.full", GAUGE, "1 if the job has used nine tenths of its room for run IDs", Tag.RESOURCE),
     JOB_RUNNING("flom.job.running", GAUGE, "1 while the job runs", Tag.RESOURCE),

@@ -43,7 +43,7 @@ final class TableScan {
             resource.holders().forEach(holder -> addHolder(holder, page));
             for (LockView.Waiter waiter : resource.waiters()) {
                 longestQueue = Math.max(longestQueue, ++queue);
-                if (!isStandby(waiter) && !jobs.awaitsOutcome(waiter.session(), namesOf(waiter, page))) {
+                if (!isStandby(waiter) && !waitsForJob(waiter, namesOf(waiter, page), jobs)) {
                     longestBlockedQueue = Math.max(longestBlockedQueue, ++blockedQueue);
                     oldestBlockedMicros = Math.min(oldestBlockedMicros, waiter.sinceMicros());
                 }
@@ -69,6 +69,11 @@ final class TableScan {
         } else {
             oldestWorkMicros = Math.min(oldestWorkMicros, holder.sinceMicros());
         }
+    }
+
+    /** An attempt that hangs raises the alerts of its job, so the callers behind it need none of their own. */
+    private static boolean waitsForJob(LockView.Waiter waiter, List<ResourceName> requested, Jobs jobs) {
+        return jobs.awaitsOutcome(waiter.session(), requested) || jobs.waitsBehindAttempt(waiter.session(), requested);
     }
 
     private boolean isStandby(LockView.Waiter waiter) {

@@ -7,13 +7,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  *
- * @param period how often the job runs, or null if its callers only name their runs
+ * @param period how often the job runs, or null if it has a schedule or its callers only name their runs
  * @param caller a random number that is the same in all messages of one call
  * @param clockMillis the caller's time, in milliseconds since the epoch
  * @param retries how many failed or lost attempts may precede this caller's
  * @param overdueMillis how long after a success the job is overdue; 0 if the caller does not say
  * @param status the exit status, with {@link Step#END}
  * @param details {@link Details#NONE} in a plain message, such as a report or an entry of a log below table level 7
+ * @param schedule the cron expression that takes the place of the period; null in a report. From table level 8 on
  */
 public record JobMessage(
         Step step,
@@ -25,7 +26,8 @@ public record JobMessage(
         int retries,
         long overdueMillis,
         int status,
-        Details details) {
+        Details details,
+        @Nullable JobSchedule schedule) {
     /** The first character of an encoded message. No resource name begins with it. */
     public static final String PREFIX = "!";
 
@@ -86,13 +88,36 @@ public record JobMessage(
         }
     }
 
-    /** @throws IllegalArgumentException if a number is out of range, or the resource has no exclusive locks */
+    /**
+     * @throws IllegalArgumentException if a number is out of range, the resource has no exclusive locks, or the run
+     *     does not fit the schedule
+     */
     public JobMessage {
         if (!job.type().hasModes()) {
             throw new IllegalArgumentException("a job needs a plain lock, such as /nightly, not '" + job + "'");
         }
         requireRange("retries", retries, MAX_RETRIES);
         requireRange("overdue time", overdueMillis, MAX_OVERDUE_MILLIS);
+        if (schedule == null
+                ? run.isScheduled() && !step.isReport()
+                : period != null || !(run.isNamed() || run.equals(schedule.run(0)))) {
+            throw new IllegalArgumentException("the run " + run + " is not the first time of the message's schedule");
+        }
+    }
+
+    /** Creates a message without a schedule. */
+    public JobMessage(
+            Step step,
+            ResourceName job,
+            @Nullable JobPeriod period,
+            RunId run,
+            long caller,
+            long clockMillis,
+            int retries,
+            long overdueMillis,
+            int status,
+            Details details) {
+        this(step, job, period, run, caller, clockMillis, retries, overdueMillis, status, details, null);
     }
 
     /** Creates a plain message. */
@@ -127,11 +152,18 @@ public record JobMessage(
                 retries,
                 overdueMillis,
                 exitStatus,
-                nextStep.isReport() ? Details.NONE : details);
+                nextStep.isReport() ? Details.NONE : details,
+                nextStep.isReport() ? null : schedule);
     }
 
     public JobMessage with(Details other) {
-        return new JobMessage(step, job, period, run, caller, clockMillis, retries, overdueMillis, status, other);
+        return new JobMessage(
+                step, job, period, run, caller, clockMillis, retries, overdueMillis, status, other, schedule);
+    }
+
+    /** Whether the message concerns a cron expression, so that a server below table level 8 cannot read it. */
+    public boolean isScheduled() {
+        return schedule != null || run.isScheduled();
     }
 
     private boolean isPlain() {
@@ -147,7 +179,7 @@ public record JobMessage(
         return String.join(
                 " ",
                 PREFIX + step.name() + (isPlain() ? "" : "+" + details.encode()),
-                period == null ? "" : period.toString(),
+                schedule != null ? schedule.encode() : period == null ? "" : period.toString(),
                 Integer.toString(run.minutes()),
                 Long.toString(run.boundary()),
                 run.name(),
@@ -172,16 +204,18 @@ public record JobMessage(
                     "a job message needs " + FIELDS + " fields, of which the last is a resource name");
         }
         String[] head = fields[0].substring(PREFIX.length()).split("[+]", 2);
+        boolean hasSchedule = fields[1].startsWith(JobSchedule.PREFIX);
         return new JobMessage(
                 Step.valueOf(head[0]),
                 job,
-                fields[1].isEmpty() ? null : JobPeriod.parse(fields[1]),
+                fields[1].isEmpty() || hasSchedule ? null : JobPeriod.parse(fields[1]),
                 new RunId(Integer.parseInt(fields[2]), Long.parseLong(fields[3]), fields[4]),
                 Long.parseLong(fields[5]),
                 Long.parseLong(fields[6]),
                 Integer.parseInt(fields[7]),
                 Long.parseLong(fields[8]),
                 Integer.parseInt(fields[9]),
-                head.length == 1 ? Details.NONE : Details.decode(head[1]));
+                head.length == 1 ? Details.NONE : Details.decode(head[1]),
+                hasSchedule ? JobSchedule.decode(fields[1]) : null);
     }
 }

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobPeriod(int minutes, int shift) {
     public static final String ALLOWED =
-            "minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;"
+            "a cron expression with five fields, or minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;"
                     + " a beginning may follow, as in hour@:30, day@23:00, week@sun,23:00 or month@15 (up to 28)";
 
     private static final long EARLY_MILLIS = 5_000;
     private static final int HOUR = 60;
-    private static final int DAY = 24 * HOUR;
+    public static final int DAY = 24 * HOUR;
     private static final int WEEK = 7 * DAY;
     private static final int MONTH = 31 * DAY;
     private static final int SHORTEST_MONTH = 28 * DAY;
@@ -64,6 +64,11 @@ public record JobPeriod(int minutes, int shift) {
             throw new IllegalArgumentException("'" + text + "' is not a period; expected " + ALLOWED);
         }
         return new JobPeriod(minutes, shift);
+    }
+
+    /** Whether the text is meant as a cron expression, which {@link #parse} does not read. */
+    public static boolean isExpression(String text) {
+        return text.indexOf('*') >= 0 || text.replace('\t', ' ').strip().split(" ", -1).length > 2;
     }
 
     private static String expandCronNickname(String text) {
@@ -197,8 +202,12 @@ public record JobPeriod(int minutes, int shift) {
             case WEEK ->
                 date.get(IsoFields.WEEK_BASED_YEAR) + "-W" + twoDigits(date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR));
             case DAY -> date.toString();
-            default -> date + "T" + LocalTime.MIDNIGHT.plusMinutes(boundary) + (isUtc() ? "Z" : "");
+            default -> timeLabel(boundary, isUtc());
         };
+    }
+
+    static String timeLabel(long time, boolean isUtc) {
+        return dateOf(time) + "T" + LocalTime.MIDNIGHT.plusMinutes(time) + (isUtc ? "Z" : "");
     }
 
     /** Says when the period with this boundary begins and ends. */

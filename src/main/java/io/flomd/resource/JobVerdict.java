@@ -24,13 +24,22 @@ public enum JobVerdict {
     OVERRUN,
     /** Another caller on the same host already waits for this run. */
     HOST_WAITS,
-    /** The table has no room for another job or run ID. */
+    /** An operator has paused the job. */
+    PAUSED,
+    /** The table has no room for another job, expression or run ID. */
     AT_LIMIT,
     REFUSED;
 
-    /** Returns the state in the server's answer. */
+    /** The element in the server's answer that tells {@link #PAUSED} from {@link #HOST_WAITS}. */
+    public static final String PAUSED_ELEMENT = "paused";
+
+    /** Returns the state in the server's answer. That of a pause is one that every client reads as a busy lock. */
     public String word() {
-        return "job-" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return "job-"
+                + (this == PAUSED ? HOST_WAITS : this)
+                        .name()
+                        .toLowerCase(Locale.ROOT)
+                        .replace('_', '-');
     }
 
     /** Returns null if the state is not a verdict, as in the answer of an earlier release. */

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Finds the names that result from typing the same words with or without a leading or trailing slash. They are separate
- * locks, although people usually mean the same one.
+ * locks, although people usually mean the same one. Scheduled jobs with such names share their record.
  *
  * <p><b>Internal:</b> public only for other packages of flomd. Applications should not use it.
  */
@@ -19,7 +19,7 @@ public final class TwinNames {
         if (!name.type().hasModes() && name.type() != ResourceType.SET) {
             return List.of();
         }
-        String words = withoutOuterSlashes(name.bytesAsText().replace(SLASH, "/"));
+        String words = wordsOf(name);
         String encoded = words.replace("/", SLASH);
         List<ResourceName> twins = new ArrayList<>(4);
         if (!words.isEmpty()) {
@@ -33,6 +33,16 @@ public final class TwinNames {
             twins.remove(name);
         }
         return twins;
+    }
+
+    /** Returns what all spellings of the name have in common: its path without the outer slashes. */
+    public static String wordsOf(ResourceName name) {
+        return withoutOuterSlashes(name.bytesAsText().replace(SLASH, "/"));
+    }
+
+    /** Whether some spelling of the name is the path, or lies below it. */
+    public static boolean isSameOrBelow(ResourceName name, ResourceName path) {
+        return (wordsOf(name) + "/").startsWith(wordsOf(path) + "/");
     }
 
     private static String withoutOuterSlashes(String text) {

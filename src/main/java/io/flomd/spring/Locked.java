@@ -32,6 +32,12 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Retention(RetentionPolicy.RUNTIME)
 @Reflective
 public @interface Locked {
+    /**
+     * The value of {@link #oncePer} whose periods run from one time of the method's {@code Scheduled(cron)} to the
+     * next. While that expression is {@code -}, the method has an ordinary lock.
+     */
+    String SCHEDULE = "schedule";
+
     /** What happens if the lock is not acquired in time. */
     enum OnBusy {
         /** Throws a {@link io.flomd.client.LockNotAcquiredException}, which names the holder. */
@@ -94,14 +100,14 @@ public @interface Locked {
     String keepFor() default "";
 
     /**
-     * Runs the method once in each calendar period, on all instances together, and records the outcome. The value is a
-     * {@linkplain io.flomd.client.OncePer#period period} such as {@code day}, in the zone of the method's
-     * {@code Scheduled} annotation or else of the JVM.
+     * Runs the method once in each period, on all instances together, and records the outcome. The value is
+     * {@link #SCHEDULE} or a {@linkplain io.flomd.client.OncePer#period period} such as {@code day}, in the zone of the
+     * method's {@code Scheduled} annotation or else of the JVM.
      *
-     * <p>The method is skipped if the period's run has succeeded. Unless {@link #waitFor} is set, it is also skipped as
-     * soon as an attempt at that run is under way elsewhere. The caller gets a
-     * {@link io.flomd.client.JobFailedException} if the run has failed and may not be repeated, or if an earlier run
-     * has not ended.
+     * <p>The method is skipped if the period's run has succeeded, or if an operator has paused the job. Unless
+     * {@link #waitFor} is set, it is also skipped as soon as an attempt at that run is under way elsewhere. The caller
+     * gets a {@link io.flomd.client.JobFailedException} if the run has failed and may not be repeated, or if an earlier
+     * run has not ended.
      */
     String oncePer() default "";
 
@@ -113,7 +119,8 @@ public @interface Locked {
     int retries() default 0;
 
     /**
-     * How long after its last success a job with {@link #oncePer} is overdue. The default is one and a half periods.
+     * How long after its last success a job with {@link #oncePer} is overdue. By default, a schedule says when a run is
+     * missing, and a calendar period allows one and a half periods.
      */
     String overdueAfter() default "";
 

@@ -35,9 +35,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.StringUtils;
 
 /** The parsed and validated {@link Locked} annotation of one method. */
 final class LockedMethod {
@@ -186,17 +184,11 @@ final class LockedMethod {
             throw new IllegalArgumentException(
                     "each retry of the method is another attempt at its run, so oncePer requires retries");
         }
-        OncePer read = OncePer.period(period).withRetries(locked.retries());
-        List<String> zones = AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class).stream()
-                .map(schedule -> resolve(schedule.zone()))
-                .distinct()
-                .toList();
-        if (zones.size() > 1) {
-            throw new IllegalArgumentException(
-                    "oncePer needs one calendar, but the method is scheduled in the zones " + zones);
-        } else if (!zones.isEmpty() && !zones.get(0).isEmpty()) {
-            read = read.inZone(StringUtils.parseTimeZoneString(zones.get(0)).toZoneId());
+        OncePer read = new MethodSchedule(method, this::resolve).read(period);
+        if (read == null) {
+            return null;
         }
+        read = read.withRetries(locked.retries());
         return overdue == null ? read : read.overdueAfter(overdue);
     }
 

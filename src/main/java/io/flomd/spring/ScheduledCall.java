@@ -66,7 +66,7 @@ final class ScheduledCall implements JobLock {
         try {
             boolean hasBegun = call.begin(this);
             if (!hasBegun) {
-                LOG.debug("Skipped: {}", call.describe());
+                LOG.atLevel(call.isPaused() ? Level.INFO : Level.DEBUG).log("Skipped: {}", call.describe());
             }
             call.warnings().forEach(LOG::warn);
             return hasBegun;

@@ -189,6 +189,13 @@ final class CommandApplier implements LockCommand.Handler {
     }
 
     @Override
+    public void onPauseJobs(LockCommand.PauseJobs command) {
+        if (begin(command, state.rules.hasJobAgendas())) {
+            table.jobs.pauses.apply(command.pause(), command.wallMillis());
+        }
+    }
+
+    @Override
     public void onRevokeLock(LockCommand.RevokeLock command) {
         Session session = table.sessions.get(command.session());
         if (session != null && begin(command, session.hasRequest(command.resource(), command.request()))) {

@@ -87,6 +87,7 @@ public final class CommandCodec {
     private static final int REVOKE_SESSION_IMMEDIATELY = 49;
     private static final int REVOKE_LOCK_IMMEDIATELY = 50;
     private static final int WITHDRAW_REQUESTS = 51;
+    private static final int PAUSE_JOBS = 52;
 
     private CommandCodec() {}
 
@@ -177,6 +178,7 @@ public final class CommandCodec {
                 new LeaseCommand.TellJob(
                         in.readKey(), readTime(in, time), in.readLong(), JobMessage.decode(in.readText()));
             case FORGET_JOB -> new LockCommand.ForgetJob(in.readName(), readTime(in, time));
+            case PAUSE_JOBS -> new LockCommand.PauseJobs(JobRecords.readPause(in), readTime(in, time), in.readLong());
             case OF_TASK -> readWithTask(in, time);
             case WITH_OPTIONS -> readWithOptions(in, time);
             case COMPOUND -> readWithParts(in, time);
@@ -396,6 +398,14 @@ public final class CommandCodec {
             begin(FORGET_JOB);
             out.writeName(command.job());
             out.writeLong(command.nowMicros());
+        }
+
+        @Override
+        public void onPauseJobs(LockCommand.PauseJobs command) {
+            begin(PAUSE_JOBS);
+            JobRecords.writePause(command.pause(), out);
+            out.writeLong(command.nowMicros());
+            out.writeLong(command.wallMillis());
         }
 
         @Override

@@ -1,9 +1,14 @@
 package io.flomd.table;
 
 import io.flomd.resource.JobPeriod;
+import io.flomd.resource.JobSchedule;
 import io.flomd.resource.RunId;
+import io.flomd.table.model.JobAgenda;
+import io.flomd.table.model.JobGap;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.JobRun;
+import io.flomd.table.model.WatchedSchedule;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +35,9 @@ final class JobRecords {
         out.writeInt(job.dropped().size());
         job.dropped().forEach(id -> writeId(id, out));
         out.writeLong(job.successMillis());
+        if (rules.hasJobAgendas()) {
+            writeAgenda(job.agenda(), out);
+        }
     }
 
     static JobHistory read(TableRules rules, SnapshotReader in) {
@@ -38,7 +46,61 @@ final class JobRecords {
                 readCalls(rules, in),
                 readList(in, reader -> readRun(rules, reader)),
                 readList(in, JobRecords::readId),
+                in.readLong(),
+                rules.hasJobAgendas() ? readAgenda(in) : JobAgenda.EMPTY);
+    }
+
+    private static void writeAgenda(JobAgenda agenda, SnapshotWriter out) {
+        out.writeInt(agenda.schedules().size());
+        for (WatchedSchedule watched : agenda.schedules()) {
+            out.writeText(watched.schedule().encode());
+            out.writeLong(watched.program());
+            out.writeLong(watched.firstMillis());
+            out.writeLong(watched.lastMillis());
+            out.writeLong(watched.statedMillis());
+            out.writeLong(watched.settledMillis());
+            out.writeLong(watched.owedMillis());
+        }
+        out.writeInt(agenda.gaps().size());
+        for (JobGap gap : agenda.gaps()) {
+            writeOptionalId(gap.after(), out);
+            writeId(gap.first(), out);
+            writeId(gap.last(), out);
+            out.writeLong(gap.periods());
+            out.writeBoolean(gap.mayBeLonger());
+            out.writeOptional(gap.pauseReason());
+        }
+        out.writeLong(agenda.excusedMillis());
+    }
+
+    private static JobAgenda readAgenda(SnapshotReader in) {
+        return new JobAgenda(readList(in, JobRecords::readSchedule), readList(in, JobRecords::readGap), in.readLong());
+    }
+
+    private static WatchedSchedule readSchedule(SnapshotReader in) {
+        return new WatchedSchedule(
+                JobSchedule.decode(in.readText()),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
+                in.readLong(),
                 in.readLong());
+    }
+
+    private static JobGap readGap(SnapshotReader in) {
+        return new JobGap(
+                readOptionalId(in), readId(in), readId(in), in.readLong(), in.readBoolean(), in.readOptional());
+    }
+
+    static void writePause(JobPause pause, SnapshotWriter out) {
+        out.writeName(pause.name());
+        out.writeLong(pause.untilMillis());
+        out.writeText(pause.reason());
+    }
+
+    static JobPause readPause(SnapshotReader in) {
+        return new JobPause(in.readName(), in.readLong(), in.readText());
     }
 
     private static JobHistory.Calls readCalls(TableRules rules, SnapshotReader in) {
@@ -70,6 +132,9 @@ final class JobRecords {
             writePeriod(run.origin().period(), out);
             out.writeLong(run.origin().program());
         }
+        if (rules.hasJobAgendas()) {
+            writeOptionalId(run.origin().time(), out);
+        }
         out.writeLong(run.startMillis());
         out.writeLong(run.endMillis());
         out.writeText(run.outcome().name());
@@ -81,7 +146,10 @@ final class JobRecords {
                 readId(in),
                 in.readInt(),
                 new JobRun.Holder(in.readText(), in.readId(), in.readLong(), in.readLong(), in.readLong()),
-                rules.recordsJobDetails() ? new JobRun.Origin(readPeriod(in), in.readLong()) : JobRun.Origin.UNKNOWN,
+                rules.recordsJobDetails()
+                        ? new JobRun.Origin(
+                                readPeriod(in), in.readLong(), rules.hasJobAgendas() ? readOptionalId(in) : null)
+                        : JobRun.Origin.UNKNOWN,
                 in.readLong(),
                 in.readLong(),
                 JobRun.Outcome.valueOf(in.readText()),
@@ -104,6 +172,17 @@ final class JobRecords {
 
     private static RunId readId(SnapshotReader in) {
         return new RunId(in.readInt(), in.readLong(), in.readText());
+    }
+
+    private static void writeOptionalId(@Nullable RunId id, SnapshotWriter out) {
+        out.writeBoolean(id != null);
+        if (id != null) {
+            writeId(id, out);
+        }
+    }
+
+    private static @Nullable RunId readOptionalId(SnapshotReader in) {
+        return in.readBoolean() ? readId(in) : null;
     }
 
     private static <T> List<T> readList(SnapshotReader in, Function<SnapshotReader, T> item) {

@@ -1,10 +1,12 @@
 package io.flomd.table;
 
 import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobSchedule;
 import io.flomd.resource.JobVerdict;
 import io.flomd.resource.RunId;
 import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.JobRun;
 import io.flomd.text.TimeWithUnit;
 import java.time.Duration;
@@ -30,8 +32,14 @@ final class JobRules {
                 : null;
     }
 
-    /** @param last the success of the caller's run, or else its newest attempt that counts, or null */
-    static JobAnswer decide(JobHistory job, @Nullable JobRun last, JobMessage message, long nowMillis) {
+    /**
+     * Returns the answer to a question.
+     *
+     * @param last the success of the caller's run, or else its newest attempt that counts, or null
+     * @param pause the pause that covers the job, or null
+     */
+    static JobAnswer decide(
+            JobHistory job, @Nullable JobRun last, @Nullable JobPause pause, JobMessage message, long nowMillis) {
         RunId id = message.run();
         JobRun running = job.running();
         if (last != null && last.outcome() == JobRun.Outcome.SUCCEEDED) {
@@ -40,19 +48,29 @@ final class JobRules {
             return new JobAnswer(JobVerdict.RUNNING, last);
         } else if (last != null && last.attempt() > message.retries()) {
             return new JobAnswer(JobVerdict.FAILED, last);
+        } else if (pause != null) {
+            return new JobAnswer(
+                    JobVerdict.PAUSED,
+                    "the job is paused until " + Instant.ofEpochSecond(pause.untilMillis() / 1_000)
+                            + ", so the run for " + id + " does not start",
+                    pause.reason());
         } else if (last != null && retryInMillis(last, message, nowMillis) > 0) {
             return new JobAnswer(JobVerdict.FAILED, last).withRetryIn(retryInMillis(last, message, nowMillis));
         } else if (last == null && job.mayHaveDropped(id, nowMillis)) {
             return JobAnswer.refused(
                     "the period " + id + " is older than the " + JobHistory.MAX_RUNS + " runs that it remembers");
-        } else if (running != null && !running.id().isAfter(id)) {
+        } else if (running != null
+                && !running.id().isAfter(id)
+                && !running.origin().hasOtherExpression(originOf(message))) {
             return new JobAnswer(JobVerdict.OVERRUN, running);
         }
         return new JobAnswer(JobVerdict.DUE, "the run for " + id + " is still due", null);
     }
 
     static JobRun.Origin originOf(JobMessage message) {
-        return new JobRun.Origin(message.period(), message.details().program());
+        JobSchedule schedule = message.schedule();
+        return new JobRun.Origin(
+                message.period(), message.details().program(), schedule == null ? null : schedule.run(0));
     }
 
     /** Returns a warning if the success may not have done the work that this caller means, and otherwise null. */

@@ -1,16 +1,21 @@
 package io.flomd.table;
 
 import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobSchedule;
 import io.flomd.resource.JobVerdict;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
+import io.flomd.resource.TwinNames;
 import io.flomd.table.collection.Items;
 import io.flomd.table.model.EndedRun;
+import io.flomd.table.model.JobAgenda;
 import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.JobRun;
 import io.flomd.table.model.JobRun.Outcome;
+import io.flomd.table.model.JobStatus;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
@@ -19,6 +24,7 @@ import io.flomd.table.model.SessionId;
 import io.flomd.table.model.TableLimit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -26,7 +32,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,27 +51,55 @@ public final class Jobs {
     /** A full history with the longest texts. It is counted from the start, so that a known job is never refused. */
     static final long JOB_BYTES = 1_000 + 600L * JobHistory.MAX_RUNS;
 
-    /** From this share of a limit on, a job with run IDs needs attention. */
-    private static final double NEARLY_FULL = 0.9;
+    /** The longest expression with all its times, and the times that it adds to the attempts. */
+    static final long SCHEDULE_BYTES = 3_000;
+
+    /** A gap with the longest run IDs and reason. */
+    private static final long GAP_BYTES = 1_100;
 
     final JobWaiters waiters;
+    final JobRunIds runIds;
+    final JobPauses pauses;
 
     private final LockTable table;
+    private final JobMemory memory;
     private final NavigableMap<ResourceName, JobHistory> byName = new TreeMap<>();
-    private final Map<ResourceName, RunIdMemory> runIds = new TreeMap<>();
     private final Map<SessionId, Set<ResourceName>> runningByLease = new TreeMap<>();
     private final List<EndedRun> justEnded = new ArrayList<>();
-    private long bytes;
 
     Jobs(LockTable table) {
         this.table = table;
+        this.memory = new JobMemory(table);
         this.waiters = new JobWaiters(table);
+        this.runIds = new JobRunIds(memory);
+        this.pauses = new JobPauses(memory);
     }
 
-    /** Returns the job, or null if it is unknown or has expired. */
+    /** Returns the job with this name or else with a twin of it. Returns null if it is unknown or has expired. */
     public @Nullable JobHistory find(ResourceName name, long nowMillis) {
-        JobHistory job = byName.get(name);
+        JobHistory job = recordOf(name);
         return job == null || job.isExpired(nowMillis) ? null : job;
+    }
+
+    private @Nullable JobHistory recordOf(ResourceName name) {
+        JobHistory own = byName.get(name);
+        List<JobHistory> records = own == null ? recordsOf(name) : List.of(own);
+        return records.isEmpty() ? null : records.get(0);
+    }
+
+    /** Returns the records that a call with this name can read or change, its own first. */
+    public List<JobHistory> recordsOf(ResourceName name) {
+        List<JobHistory> records = new ArrayList<>(1);
+        records.add(byName.get(name));
+        if (table.state.rules.twinsShareJobs()) {
+            TwinNames.of(name).forEach(twin -> records.add(byName.get(twin)));
+        }
+        records.removeIf(Objects::isNull);
+        return records;
+    }
+
+    public JobPauses pauses() {
+        return pauses;
     }
 
     /** Returns the jobs that have not expired, in the order of their names. */
@@ -78,11 +111,17 @@ public final class Jobs {
 
     /** Whether the job has run IDs beyond its history, and is close to a limit at which new ones are refused. */
     public boolean isNearlyFull(ResourceName name, long nowMillis) {
-        RunIdMemory ids = runIds.get(name);
-        return ids != null
-                && (bytes >= NEARLY_FULL * maxBytes()
-                        || (ids.size() >= NEARLY_FULL * RunIdMemory.MAX_IDS
-                                && ids.countRecent(nowMillis) >= NEARLY_FULL * RunIdMemory.MAX_IDS));
+        return runIds.isNearlyFull(name, nowMillis);
+    }
+
+    /** Returns what the alerts say about a job. While it is paused, nobody expects it to run. */
+    public JobStatus statusOf(JobHistory job, long nowMillis) {
+        JobPause pause = pauses.covering(job.name(), nowMillis);
+        return new JobStatus(
+                job.hasFailed(nowMillis),
+                pause == null && job.isOverdue(nowMillis),
+                isNearlyFull(job.name(), nowMillis),
+                pause);
     }
 
     /** Returns the attempts that received an outcome from the last command. They are not part of a snapshot. */
@@ -98,13 +137,44 @@ public final class Jobs {
     /** Whether a request waits only to learn the outcome of a run that is under way or has succeeded. */
     public boolean awaitsOutcome(SessionId lease, List<ResourceName> requested) {
         for (JobWaiters.Place place : waiters.of(lease)) {
-            JobHistory job = byName.get(place.job());
+            JobHistory job = recordOf(place.job());
             if (job != null && Items.any(requested, name -> place.job().isSameOrBelow(name))) {
                 JobRun last = job.lastAttempt(place.run());
                 return (last != null && last.isRunning()) || job.success(place.run()) != null;
             }
         }
         return false;
+    }
+
+    /** Whether a request belongs to the caller of a job, and needs a lock under which some job's attempt is running. */
+    public boolean waitsBehindAttempt(SessionId lease, List<ResourceName> requested) {
+        if (!Items.any(waiters.of(lease), place -> Items.any(requested, place.job()::isSameOrBelow))) {
+            return false;
+        }
+        for (Set<ResourceName> names : runningByLease.values()) {
+            for (ResourceName name : names) {
+                JobRun run = Objects.requireNonNull(
+                        Objects.requireNonNull(byName.get(name)).running());
+                if (Items.any(
+                        locksOf(run.holder()),
+                        held -> Items.any(
+                                requested, wanted -> wanted.isSameOrBelow(held) || held.isSameOrBelow(wanted)))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private List<ResourceName> locksOf(JobRun.Holder holder) {
+        Session session = table.sessions.get(holder.lease());
+        Lease.Request request =
+                session == null || session.lease == null ? null : session.lease.requests.get(holder.request());
+        List<ResourceName> names = new ArrayList<>();
+        if (request != null) {
+            table.leases.views.statusOf(request).locks().forEach(lock -> names.add(lock.name()));
+        }
+        return names;
     }
 
     /** Returns the answer to a message that the table has applied. It stays valid if other commands came in between. */
@@ -118,18 +188,28 @@ public final class Jobs {
         } else if (own != null) {
             return new JobAnswer(own.isRunning() ? JobVerdict.STARTED : JobVerdict.FAILED, own);
         }
-        String wrongTime = JobRules.checkTime(message, nowMillis);
-        if (wrongTime != null) {
-            return JobAnswer.refused(wrongTime);
-        } else if (job == null && !hasRoomFor(message.job())) {
+        String refusal = refusalOf(message, nowMillis);
+        if (refusal != null) {
+            return JobAnswer.refused(refusal);
+        } else if (job != null && !hasRoomForSchedule(job, message, nowMillis)) {
+            return new JobAnswer(
+                    JobVerdict.AT_LIMIT,
+                    "it has no room for another cron expression of this job; the limits are " + JobAgenda.MAX_SCHEDULES
+                            + " for each job and half of flom.locking.max-table-bytes; flom --forget removes the old ones",
+                    null);
+        } else if (job == null && !hasRoomFor(message)) {
             return new JobAnswer(
                     JobVerdict.AT_LIMIT,
                     "it has " + byName.size() + " jobs and no room for another; the limits are " + MAX_JOBS
                             + " jobs and half of flom.locking.max-table-bytes",
                     null);
         }
-        JobRun last = job == null ? null : outcome(job, message.run());
-        if (job != null && last == null && message.run().isNamed() && !hasRoomForRunId(job)) {
+        JobRun last = job == null ? null : runIds.outcome(job, job.runOf(message));
+        if (job != null
+                && last == null
+                && message.run().isNamed()
+                && table.state.rules.remembersRunIds()
+                && !runIds.hasRoomForAnother(job)) {
             return new JobAnswer(
                     JobVerdict.AT_LIMIT,
                     "it has no room for another run ID of this job; the limits are " + RunIdMemory.MAX_IDS + " IDs in "
@@ -137,7 +217,11 @@ public final class Jobs {
                     null);
         }
         JobAnswer answer = JobRules.decide(
-                job == null ? JobHistory.empty(message.job(), nowMillis) : job, last, message, nowMillis);
+                job == null ? JobHistory.empty(message.job(), nowMillis) : job,
+                last,
+                pauses.covering(message.job(), nowMillis),
+                message,
+                nowMillis);
         Lease lease = table.leases.find(key);
         return lease != null && mustWait(message, answer) && waiters.otherWaiter(lease.session, message) != null
                 ? new JobAnswer(
@@ -147,6 +231,18 @@ public final class Jobs {
                 : answer;
     }
 
+    /** Returns why the table level does not allow this message, or null. No log may contain such a message. */
+    public @Nullable String refusalOfLevel(JobMessage message) {
+        return message.isScheduled() && !table.state.rules.hasJobAgendas()
+                ? table.state.rules.needsAgendas("a cron expression")
+                : null;
+    }
+
+    private @Nullable String refusalOf(JobMessage message, long nowMillis) {
+        String tooOld = refusalOfLevel(message);
+        return tooOld != null ? tooOld : JobRules.checkTime(message, nowMillis);
+    }
+
     /**
      * Whether a caller is turned away because of a client that may be dead: the holder of an earlier run, or the waiter
      * of the caller's host. Its lease will be renewed or expire, so the caller should ask again.
@@ -154,7 +250,7 @@ public final class Jobs {
      * @param outageMicros the monotonic time of the latest outage. No earlier renewal shows that a client is alive
      */
     public boolean isBlockedBySilentClient(LeaseKey key, JobMessage message, JobVerdict verdict, long outageMicros) {
-        JobHistory job = byName.get(message.job());
+        JobHistory job = recordOf(message.job());
         JobRun running = job == null ? null : job.running();
         Lease caller = table.leases.find(key);
         SessionId blocker = null;
@@ -167,23 +263,6 @@ public final class Jobs {
         return session != null
                 && session.lease != null
                 && session.lease.isSilent(table.state.monotonicMicros, outageMicros);
-    }
-
-    /** Returns the success of a run, or else its newest attempt that counts, or null. */
-    private @Nullable JobRun outcome(JobHistory job, RunId id) {
-        JobRun listed = job.outcome(id);
-        RunIdMemory ids = id.isNamed() ? runIds.get(job.name()) : null;
-        return decisive(listed, ids == null ? null : ids.find(id));
-    }
-
-    private static @Nullable JobRun decisive(@Nullable JobRun one, @Nullable JobRun other) {
-        if (one == null || other == null) {
-            return one == null ? other : one;
-        }
-        return one.outcome() == Outcome.SUCCEEDED
-                        || (other.outcome() != Outcome.SUCCEEDED && one.attempt() >= other.attempt())
-                ? one
-                : other;
     }
 
     private static boolean mustWait(JobMessage message, JobAnswer answer) {
@@ -205,7 +284,13 @@ public final class Jobs {
             report(command);
             return;
         }
-        JobHistory job = JobRules.checkTime(message, nowMillis) == null ? noteCall(message, nowMillis) : null;
+        JobHistory job = refusalOf(message, nowMillis) == null ? noteCall(message, nowMillis) : null;
+        JobPause pause = pauses.covering(message.job(), nowMillis);
+        if (job != null
+                && pause != null
+                && answer(command.key(), message, nowMillis).verdict() == JobVerdict.PAUSED) {
+            job = update(job, job.pausedAt(message, pause, nowMillis));
+        }
         Lease lease = table.leases.find(command.key());
         if (job == null || lease == null) {
             return;
@@ -225,23 +310,47 @@ public final class Jobs {
         }
     }
 
-    /** Returns the updated job, or null if it is new and does not fit. */
+    /** Returns the updated job, or null if it or its expression is new and does not fit. */
     private @Nullable JobHistory noteCall(JobMessage message, long nowMillis) {
+        dropTwins(message.job());
         JobHistory known = find(message.job(), nowMillis);
         if (known == null) {
             expireAll(nowMillis);
-            if (!hasRoomFor(message.job())) {
+            if (!hasRoomFor(message)) {
                 return null;
             }
-        } else if (message.run().isNamed() && !hasBytesForRunId(known)) {
+        } else if (!hasRoomForSchedule(known, message, nowMillis)) {
+            return null;
+        } else if (message.run().isNamed()
+                && table.state.rules.remembersRunIds()
+                && !runIds.hasBytesForAnother(known)) {
             expireAll(nowMillis);
         } else {
-            expireRunIds(known, nowMillis);
+            runIds.expire(known, nowMillis);
         }
-        JobHistory job = (known == null ? JobHistory.empty(message.job(), nowMillis) : known)
-                .calledBy(message, nowMillis, table.state.rules.recordsJobDetails());
-        put(job);
-        return job;
+        JobHistory job = known == null ? JobHistory.empty(message.job(), nowMillis) : known;
+        return update(job, job.calledBy(message, nowMillis, table.state.rules.recordsJobDetails()));
+    }
+
+    /** Twins that got separate records below table level 8 continue with the one that has run last. */
+    private void dropTwins(ResourceName name) {
+        List<JobHistory> records = recordsOf(name);
+        if (records.size() > 1) {
+            records.sort(Comparator.comparing((JobHistory job) -> job.running() != null)
+                    .thenComparingLong(
+                            job -> job.runs().isEmpty() ? 0 : job.runs().get(0).startMillis()));
+            records.subList(0, records.size() - 1).forEach(job -> forget(job.name()));
+        }
+    }
+
+    /** Stores a change. If the memory is used up, a new gap takes the place of the oldest. */
+    private JobHistory update(JobHistory before, JobHistory after) {
+        int gaps = before.agenda().gaps().size();
+        JobHistory stored = after.agenda().gaps().size() > gaps && !memory.hasRoomFor(GAP_BYTES)
+                ? after.with(after.agenda().withGaps(gaps))
+                : after;
+        put(stored);
+        return stored;
     }
 
     private void expireAll(long nowMillis) {
@@ -249,45 +358,8 @@ public final class Jobs {
             if (job.isExpired(nowMillis)) {
                 forget(job.name());
             } else {
-                expireRunIds(job, nowMillis);
+                runIds.expire(job, nowMillis);
             }
-        }
-    }
-
-    /** The latest IDs never expire, so that they stay known however many attempts at periods follow them. */
-    private void expireRunIds(JobHistory job, long nowMillis) {
-        if (runIds.containsKey(job.name())) {
-            Set<String> listed = new TreeSet<>();
-            for (JobRun run : job.runs()) {
-                if (run.id().isNamed()) {
-                    listed.add(run.id().name());
-                }
-            }
-            changeRunIds(job.name(), ids -> ids.expire(nowMillis, JobHistory.MAX_RUNS - listed.size()));
-        }
-    }
-
-    /** Changes the run IDs of a job, and counts their memory. */
-    void changeRunIds(ResourceName name, Consumer<RunIdMemory> change) {
-        RunIdMemory ids = runIds.computeIfAbsent(name, absent -> new RunIdMemory());
-        long before = RunIdMemory.bytesOf(ids.size());
-        change.accept(ids);
-        count(RunIdMemory.bytesOf(ids.size()) - before);
-        if (ids.size() == 0) {
-            runIds.remove(name);
-        }
-    }
-
-    /** Returns null if the job has no run IDs beyond its history. */
-    @Nullable
-    RunIdMemory runIdsOf(ResourceName name) {
-        return runIds.get(name);
-    }
-
-    /** Keeps the outcome of a named run whose attempt leaves the history. */
-    private void remember(JobHistory job, JobRun dropped) {
-        if (dropped.id().isNamed() && dropped.equals(outcome(job, dropped.id()))) {
-            changeRunIds(job.name(), ids -> ids.put(dropped));
         }
     }
 
@@ -296,8 +368,9 @@ public final class Jobs {
             if (request.status() == LeaseStatus.HELD
                     && Items.any(
                             table.leases.views.statusOf(request).locks(),
-                            lock -> lock.mode() == LockMode.EX && job.name().isSameOrBelow(lock.name()))) {
-                JobRun last = outcome(job, message.run());
+                            lock -> lock.mode() == LockMode.EX && message.job().isSameOrBelow(lock.name()))) {
+                RunId id = job.runOf(message);
+                JobRun last = runIds.outcome(job, id);
                 JobRun.Holder holder = new JobRun.Holder(
                         lease.session.info.displayName(),
                         lease.session.id,
@@ -306,11 +379,11 @@ public final class Jobs {
                         table.state.nowMicros);
                 JobRun dropped = job.toDrop(nowMillis, table.state.rules.remembersRunIds());
                 if (dropped != null && table.state.rules.remembersRunIds()) {
-                    remember(job, dropped);
+                    runIds.remember(job, dropped);
                 }
                 put(job.with(
                         new JobRun(
-                                message.run(),
+                                id,
                                 last == null ? 1 : last.attempt() + 1,
                                 holder,
                                 table.state.rules.recordsJobDetails()
@@ -329,7 +402,7 @@ public final class Jobs {
     /** Stores an outcome. A holder that was taken for lost may still report, because only it knows what happened. */
     private void report(LeaseCommand.TellJob command) {
         JobMessage message = command.message();
-        JobHistory job = byName.get(message.job());
+        JobHistory job = recordOf(message.job());
         JobRun own = job == null ? null : ownAttempt(job, command.key(), message);
         if (job != null && own != null && (own.isRunning() || own.outcome() == Outcome.LOST)) {
             Outcome byStatus = message.status() == 0 ? Outcome.SUCCEEDED : Outcome.FAILED;
@@ -383,14 +456,14 @@ public final class Jobs {
         JobHistory job = byName.get(name);
         if (job != null && job.running() == null) {
             byName.remove(name);
-            RunIdMemory ids = runIds.remove(name);
-            count(-bytesOf(name) - RunIdMemory.bytesOf(ids == null ? 0 : ids.size()));
+            runIds.forget(name);
+            memory.add(-bytesOf(job));
         }
     }
 
     void put(JobHistory job) {
         JobHistory before = byName.put(job.name(), job);
-        count(before == null ? bytesOf(job.name()) : 0);
+        memory.add(bytesOf(job) - (before == null ? 0 : bytesOf(before)));
         JobRun ended = before == null ? null : before.running();
         if (ended != null) {
             runningByLease.computeIfPresent(ended.holder().lease(), (lease, names) -> {
@@ -410,42 +483,23 @@ public final class Jobs {
         return byName.values();
     }
 
-    private boolean hasRoomFor(ResourceName name) {
-        return byName.size() < MAX_JOBS && hasBytes(bytesOf(name));
+    private boolean hasRoomFor(JobMessage first) {
+        long more = JOB_BYTES + first.job().bytesAsText().length() + (first.schedule() == null ? 0 : SCHEDULE_BYTES);
+        return byName.size() < MAX_JOBS && memory.hasRoomFor(more);
     }
 
-    private boolean hasRoomForRunId(JobHistory job) {
-        return countRunIds(job) < RunIdMemory.MAX_IDS && hasBytesForRunId(job);
+    private boolean hasRoomForSchedule(JobHistory job, JobMessage message, long nowMillis) {
+        JobSchedule schedule = message.schedule();
+        return schedule == null
+                || job.agenda().find(schedule.key()) != null
+                || (job.agenda().watched(nowMillis).size() < JobAgenda.MAX_SCHEDULES
+                        && memory.hasRoomFor(SCHEDULE_BYTES));
     }
 
-    /** A new ID needs memory only if its attempt pushes another one out of the history. */
-    private boolean hasBytesForRunId(JobHistory job) {
-        long more = RunIdMemory.bytesOf(countRunIds(job) + 1) - RunIdMemory.bytesOf(countRunIds(job));
-        return !table.state.rules.remembersRunIds()
-                || job.runs().size() < JobHistory.MAX_RUNS
-                || more == 0
-                || hasBytes(more);
-    }
-
-    private int countRunIds(JobHistory job) {
-        RunIdMemory ids = runIds.get(job.name());
-        return ids == null ? 0 : ids.size();
-    }
-
-    private boolean hasBytes(long more) {
-        return bytes + more <= maxBytes() && table.memory.hasRoomFor(more);
-    }
-
-    private long maxBytes() {
-        return table.state.limits.get(TableLimit.TABLE_BYTES) / 2;
-    }
-
-    private static long bytesOf(ResourceName name) {
-        return JOB_BYTES + name.bytesAsText().length();
-    }
-
-    private void count(long change) {
-        bytes += change;
-        table.memory.add(change);
+    private static long bytesOf(JobHistory job) {
+        return JOB_BYTES
+                + job.name().bytesAsText().length()
+                + SCHEDULE_BYTES * job.agenda().schedules().size()
+                + GAP_BYTES * job.agenda().gaps().size();
     }
 }

@@ -35,6 +35,9 @@ final class RunIdMemory {
     private long[] words = {};
     private int size;
 
+    /** No entry has ended before this time, so most calls need not look for expired ones. */
+    private long oldestMillis = Long.MAX_VALUE;
+
     int size() {
         return size;
     }
@@ -95,6 +98,7 @@ final class RunIdMemory {
 
     private void append(long... entry) {
         resize(size + 1);
+        oldestMillis = Math.min(oldestMillis, entry[END]);
         System.arraycopy(entry, 0, words, (size - 1) * WORDS, WORDS);
     }
 
@@ -105,8 +109,16 @@ final class RunIdMemory {
         }
     }
 
+    /** Whether an entry may have reached the end of the retention time. */
+    boolean hasOld(long nowMillis) {
+        return oldestMillis < nowMillis - RETENTION.toMillis();
+    }
+
     /** Returns how many entries have not reached the end of the retention time. */
     int countRecent(long nowMillis) {
+        if (!hasOld(nowMillis)) {
+            return size;
+        }
         int count = 0;
         for (int entry = 0; entry < size; entry++) {
             count += isRecent(entry, nowMillis) ? 1 : 0;
@@ -120,12 +132,11 @@ final class RunIdMemory {
 
     /** Removes the entries that are older than the retention time, except for this many of the latest. */
     void expire(long nowMillis, int latest) {
-        if (countRecent(nowMillis) == size) {
-            return;
-        }
         int kept = 0;
+        oldestMillis = Long.MAX_VALUE;
         for (int entry = 0; entry < size; entry++) {
             if (isRecent(entry, nowMillis) || entry >= size - latest) {
+                oldestMillis = Math.min(oldestMillis, words[entry * WORDS + END]);
                 System.arraycopy(words, entry * WORDS, words, kept++ * WORDS, WORDS);
             }
         }

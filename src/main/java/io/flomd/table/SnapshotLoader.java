@@ -170,7 +170,8 @@ final class SnapshotLoader {
             case TableSnapshot.END_REASON -> lastSession(in, "reason").noteEndReason(in.readLong(), in.readText());
             case TableSnapshot.FAMILY -> CompoundRecords.readFamily(table, in);
             case TableSnapshot.JOB -> table.jobs.put(JobRecords.read(table.state.rules, in));
-            case TableSnapshot.RUN_IDS -> table.jobs.changeRunIds(in.readName(), ids -> ids.read(in));
+            case TableSnapshot.RUN_IDS -> table.jobs.runIds.change(in.readName(), ids -> ids.read(in));
+            case TableSnapshot.JOB_PAUSE -> table.jobs.pauses.add(JobRecords.readPause(in));
             case TableSnapshot.JOB_WAITER -> JobRecords.readPlace(table, lastSession(in, "waiter"), in);
             case TableSnapshot.END -> readEnd(in);
             default -> throw in.damaged("unknown record kind " + kind);

@@ -204,6 +204,7 @@ public final class TableExcerpt {
                     families.values(),
                     waits.values(),
                     List.of(),
+                    List.of(),
                     Map.of());
         }
     }

@@ -185,4 +185,20 @@ public record TableRules(int level) {
     public boolean remembersRunIds() {
         return level >= 8;
     }
+
+    /** Whether jobs can have cron expressions and pauses. See {@link io.flomd.table.model.JobAgenda}. */
+    public boolean hasJobAgendas() {
+        return level >= 8;
+    }
+
+    /** Says that something needs {@link #hasJobAgendas}, and how to get there. */
+    public String needsAgendas(String what) {
+        return what + " needs table level 8, but the table is at level " + level
+                + "; upgrade every server to flomd 2.0.0 or later, and let the table level rise";
+    }
+
+    /** Whether names such as {@code mailer} and {@code /mailer} mean the same job. */
+    boolean twinsShareJobs() {
+        return level >= 8;
+    }
 }

@@ -5,6 +5,7 @@ import io.flomd.resource.ResourceType;
 import io.flomd.table.Session.CreationWait;
 import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.SessionId;
 import java.util.Collection;
@@ -91,6 +92,8 @@ final class TableSnapshot implements Iterator<byte[]> {
     static final int STOPPING = 30;
     /** A block of the remembered run IDs of the job that it names. From table level 8 on. */
     static final int RUN_IDS = 31;
+    /** The pause of a job or path. From table level 8 on. */
+    static final int JOB_PAUSE = 32;
 
     /** Target size of a segment in bytes. A segment ends after the record that brings it to this size or beyond. */
     private static final int SEGMENT_BYTES = 64 * 1024;
@@ -115,6 +118,7 @@ final class TableSnapshot implements Iterator<byte[]> {
     private @Nullable ResourceName unfinishedJob;
 
     private int nextRunId;
+    private final Iterator<JobPause> pauses;
     private final Iterator<Map.Entry<LeaseKey, Long>> endedLeases;
     private long number;
     private boolean ended;
@@ -132,6 +136,7 @@ final class TableSnapshot implements Iterator<byte[]> {
             Collection<Families.Family> families,
             Collection<CreationWait> waits,
             Collection<JobHistory> jobs,
+            Collection<JobPause> pauses,
             Map<LeaseKey, Long> endedLeases) {}
 
     TableSnapshot(LockTable table) {
@@ -144,6 +149,7 @@ final class TableSnapshot implements Iterator<byte[]> {
                         table.families.all(),
                         table.creationWaits.all(),
                         table.jobs.all(),
+                        table.jobs.pauses.all(),
                         table.leases.ended()));
     }
 
@@ -157,6 +163,7 @@ final class TableSnapshot implements Iterator<byte[]> {
         this.families = contents.families.iterator();
         this.waits = contents.waits.iterator();
         this.jobs = contents.jobs.iterator();
+        this.pauses = contents.pauses.iterator();
         this.endedLeases = contents.endedLeases.entrySet().iterator();
     }
 
@@ -233,6 +240,9 @@ final class TableSnapshot implements Iterator<byte[]> {
             JobRecords.write(job, table.state.rules, out);
             unfinishedJob = job.name();
             nextRunId = 0;
+        } else if (pauses.hasNext()) {
+            out.writeByte(JOB_PAUSE);
+            JobRecords.writePause(pauses.next(), out);
         } else if (endedLeases.hasNext()) {
             Map.Entry<LeaseKey, Long> ending = endedLeases.next();
             out.writeByte(ENDED_LEASE);
@@ -247,7 +257,7 @@ final class TableSnapshot implements Iterator<byte[]> {
     }
 
     private void writeRunIds(ResourceName job) {
-        RunIdMemory ids = table.jobs.runIdsOf(job);
+        RunIdMemory ids = table.jobs.runIds.of(job);
         if (ids == null || nextRunId == ids.size()) {
             unfinishedJob = null;
         } else {

@@ -17,6 +17,7 @@ public enum ProblemType {
     NO_SUCH_LOCK(HttpStatus.NOT_FOUND, "No client holds the lock"),
     NO_SUCH_SESSION(HttpStatus.NOT_FOUND, "The session is not open, or has no locks"),
     NO_SUCH_JOB(HttpStatus.NOT_FOUND, "The server has no record of the job"),
+    NO_SUCH_PAUSE(HttpStatus.NOT_FOUND, "The job or path has no pause of its own"),
     NO_CLUSTER(HttpStatus.NOT_FOUND, "The server is not part of a cluster"),
     NO_SUCH_LEASE(HttpStatus.NOT_FOUND, "There is no lease with this secret"),
     METHOD(HttpStatus.METHOD_NOT_ALLOWED, "The endpoint does not support the method"),

@@ -27,6 +27,7 @@ public final class ArchitectureRules {
             Map.entry("resource", Set.of("text")),
             Map.entry("text", Set.of()),
             Map.entry("json", Set.of()),
+            Map.entry("cron", Set.of("resource", "text")),
             Map.entry("http", Set.of("json")),
             Map.entry("table", Set.of("resource", "text")),
             Map.entry("wire", Set.of("resource", "text")),
@@ -57,6 +58,7 @@ public final class ArchitectureRules {
                             "observability",
                             "access",
                             "admission",
+                            "cron",
                             "socket",
                             "web",
                             "text")),
@@ -74,7 +76,7 @@ public final class ArchitectureRules {
                             "text")),
             Map.entry("raft", Set.of("engine", "cluster", "tls")),
             Map.entry("observability", Set.of("resource", "table", "engine", "cluster", "journal", "text")),
-            Map.entry("client", Set.of("resource", "wire", "tls", "http", "json", "text")),
+            Map.entry("client", Set.of("resource", "cron", "wire", "tls", "http", "json", "text")),
             Map.entry("tls", Set.of("resource", "text")),
             Map.entry("access", Set.of("resource", "table")),
             Map.entry("admission", Set.of("access", "engine", "resource", "table", "text")),
@@ -132,6 +134,7 @@ public final class ArchitectureRules {
             Map.entry("wire", Set.of("java..")),
             Map.entry("engine", Set.of("java..", "org.slf4j", "org.slf4j.spi")),
             Map.entry("client", Set.of("java..", "javax..", "jdk.net")),
+            Map.entry("cron", Set.of("java..", "org.springframework.scheduling.support")),
             Map.entry("tls", Set.of("java..", "javax..")),
             Map.entry("http", Set.of("java..", "javax..")),
             Map.entry("json", Set.of("java..", "com.google.gson..")),
@@ -145,8 +148,8 @@ public final class ArchitectureRules {
             Map.entry("signal", Set.of("java..")),
             Map.entry("cli", Set.of("java..", "javax.."))));
 
-    private static final Set<String> SPRING_USERS =
-            Set.of("config", "server", "discovery", "observability", "admin", "web", "leaseapi", "spring", "embedded");
+    private static final Set<String> SPRING_USERS = Set.of(
+            "config", "server", "discovery", "observability", "admin", "web", "leaseapi", "spring", "embedded", "cron");
 
     /** The only package that may use Ratis, so that a standalone server loads none of its classes. */
     private static final String RATIS_USER = "raft";

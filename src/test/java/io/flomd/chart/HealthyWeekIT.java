@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,7 +121,12 @@ class HealthyWeekIT {
 
     private void passDay(int day) throws IOException {
         boolean isWeekend = day == 2 || day == 3;
-        callRecipes(line -> !line.contains("@20:00") && !(isWeekend && line.contains("/invoices")));
+        // The earlier release knows no expressions, so the hosts begin with days, and without the monthly job.
+        callRecipes(
+                line -> !isInEvening(line)
+                        && !(isWeekend && line.contains("/invoices"))
+                        && !(day == 0 && line.contains("/statements")),
+                line -> day == 0 ? line.replaceAll("(?<=--once-per=)'.''0 3 [^']+'.''", "day") : line);
         pass(5);
         if (day == 0) {
             restart("--flom.cluster.max-level=" + Releases.LATEST_TABLE_LEVEL);
@@ -140,17 +146,21 @@ class HealthyWeekIT {
         pass(200);
         site.run("flom --release-key=\"$(cat key)\"");
         pass((long) day * DAY + 19 * 60 - history.minutes());
-        callRecipes(line -> line.contains("@20:00"));
+        callRecipes(HealthyWeekIT::isInEvening, line -> line);
         pass(5 * 60);
     }
 
+    private static boolean isInEvening(String line) {
+        return line.contains("@20:00") || line.contains("0 22 * * *");
+    }
+
     /** Calls recipes on all hosts. It first checks the jobs, because they are now closest to being overdue. */
-    private void callRecipes(Predicate<String> isDue) throws IOException {
+    private void callRecipes(Predicate<String> isDue, UnaryOperator<String> edit) throws IOException {
         setClocks();
         Predicate<String> isFrequent = line -> line.contains("=15m");
         recipes.stream().filter(isFrequent).forEach(this::callOnAllHosts);
         assertThat(site.run(CHECK)).isEmpty();
-        recipes.stream().filter(isDue.and(isFrequent.negate())).forEach(this::callOnAllHosts);
+        recipes.stream().filter(isDue.and(isFrequent.negate())).map(edit).forEach(this::callOnAllHosts);
     }
 
     private void callOnAllHosts(String line) {
@@ -219,7 +229,7 @@ class HealthyWeekIT {
         Files.deleteIfExists(folder.resolve("received"));
         for (String kind : List.of("chat", "ping")) {
             site.program(kind + ".sh", blocks("file jobs-to-" + kind + ".sh").get(0));
-            assertThat(site.run(AS_READER + kind + ".sh http://127.0.0.1:9000/" + kind))
+            assertThat(site.run(AS_READER + "bash " + kind + ".sh http://127.0.0.1:9000/" + kind))
                     .isEmpty();
         }
         return Files.readString(folder.resolve("received"));

@@ -43,6 +43,7 @@ record PromSelector(String series, List<Matching> matchers) {
             "max_over_time",
             "rate",
             "increase",
+            "topk",
             "changes",
             "absent",
             "histogram_quantile",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.flomd.engine.EngineClock;
+import io.flomd.resource.JobMessage;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.TestServer;
 import io.flomd.table.model.LeaseCommand;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -108,12 +110,44 @@ class ScheduledRunTest {
     }
 
     @Test
-    void skipWarnsIfAnotherProgramHasSucceeded() {
+    void successOfAnotherProgramIsAFailureEvenIfQuiet() {
         job("true");
-        assertEnds(job("false"), 0, "warning", " true[", "another program", "-r /backup -r /db");
-        assertThat(job("--quiet false")).isEqualTo(SILENT);
+        assertEnds(job("false"), 93, " true[", "another program", "-r /backup -r /db");
+        assertEnds(job("--quiet false"), 93, "another program");
+        assertEnds(job("--status=failed=0 false"), 0, "another program");
         assertThat(job("/other/path/true --argument")).isEqualTo(SILENT);
         assertEnds(flom("-r /second -r /nightly --run-id=first false"), 1, "the run for first failed");
+    }
+
+    @Test
+    void twinWaitsForTheOutcomeOfTheRunUnderItsOtherName() throws IOException {
+        Path running = folder.resolve("running");
+        Path script =
+                Files.writeString(folder.resolve("script"), "touch $1; while [ -e $1 ]; do sleep 0.05; done; exit 3");
+        CompletableFuture<CommandRun> holder = CompletableFuture.supplyAsync(() -> job("sh " + script + " " + running));
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(running));
+        assertEnds(flom("-r nightly --run-id=first -o 0 sh"), 98, "has been running");
+        int before = beginnings();
+        CompletableFuture<CommandRun> twin = CompletableFuture.supplyAsync(() -> flom("-r nightly --run-id=first sh"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> beginnings() > before);
+        Files.delete(running);
+        assertEnds(twin.join(), 93, "failed with status 3");
+        assertThat(holder.join().exitStatus()).isEqualTo(3);
+    }
+
+    private int beginnings() {
+        return (int) server.applied.stream()
+                .filter(command -> command instanceof LeaseCommand.TellJob told
+                        && told.message().step() == JobMessage.Step.BEGIN)
+                .count();
+    }
+
+    @Test
+    void linesWithTwoExpressionsBothRunOnce() {
+        for (String expression : List.of("0\t3\t1\t1\t*", "0\t4\t1\t1\t*")) {
+            assertEnds(flom("-r /db --once-per=" + expression + " false"), 1, "-01-01T0", "failed with status 1");
+            assertEnds(flom("-r /db --once-per=" + expression + " false"), 93, "it is not repeated");
+        }
     }
 
     @Test
@@ -185,6 +219,7 @@ class ScheduledRunTest {
     @CsvSource(delimiter = '|', textBlock = """
             --once-per=day                           | requires -r
             -r/a --once-per=7m                       | '7m' is not a period
+            -r/a --once-per=*/5                      | it has 1 fields
             -r/a --retries=1                         | requires --once-per
             -r/a --once-per=day --retries=101        | expected 0 to 100
             -r/a --once-per=day --overdue-after=0    | expected 1ms to 1000d

@@ -32,7 +32,7 @@ class JobsIT extends ConsoleFixture {
     }
 
     @Test
-    void operatorFindsFailedJobReadsItsRunsAndForgetsIt() throws IOException {
+    void operatorFindsFailedJobReadsItsRunsPausesItAndForgetsIt() throws IOException {
         Page page = openAsOperator("#/jobs");
         assertThat(page.locator("main")).containsText("--once-per=day");
         for (int day = 10; day < 20; day++) {
@@ -53,6 +53,19 @@ class JobsIT extends ConsoleFixture {
         page.getByText("/jobs/invoices").click();
         assertThat(row(page, "attempt 2")).containsText("Failed with status 1");
         inspect(page, "job");
+
+        button(page, "Pause…").click();
+        page.getByLabel("Reason").fill("new <disks>");
+        page.getByLabel("Time", new Page.GetByLabelOptions().setExact(true)).fill("2h");
+        button(page, "Pause the job").click();
+        assertThat(page.getByLabel("Summary")).containsText("new <disks>");
+        run("-r/jobs/invoices --once-per=day true");
+        assertThat(row(page, "Paused")).containsText("Paused: new <disks>");
+        inspect(page, "paused-job");
+        button(page, "Resume…").click();
+        page.getByLabel("Reason").fill("done");
+        button(page, "Resume the job").click();
+        assertThat(page.getByLabel("Summary")).not().containsText("Paused until");
 
         button(page, "Forget…").click();
         page.getByLabel("Reason").fill("retired");

@@ -9,6 +9,9 @@ import io.flomd.table.model.TableLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -84,12 +87,45 @@ class JobRoutesTest {
         "hour, 10-25T02:30:00+02:00, 10-25T00:00Z",
         "hour, 10-25T02:30:00+01:00, 10-25T01:00Z",
         "15m, 03-10T06:00:00+05:45, 03-10T00:15Z",
-        "month, 03-31T23:59:59-05:00, 04"
+        "month, 03-31T23:59:59-05:00, 04",
+        "55%2023%20*%20*%20*, 03-11T00:01:00+01:00, 03-10T23:55"
     })
     void namesThePeriodInWhichTheCallBegan(String period, String time, String run) {
         Answer answer = ask(anna, "check", lastYear(period, time));
         assertThat(text(answer, "run").substring("2000-".length())).isEqualTo(run);
         assertThat(text(answer, "state")).isEqualTo("late");
+    }
+
+    @Test
+    void deadlineOfAnExpressionFollowsTheCallersComingOffset() {
+        OffsetDateTime time = now.atOffset(ZoneOffset.UTC).truncatedTo(ChronoUnit.MINUTES);
+        String daily = call + "&period=" + time.getMinute() + "+" + time.getHour() + "+*+*+*";
+        OffsetDateTime change = time.plusHours(9).withOffsetSameInstant(ZoneOffset.ofHours(-1));
+        assertThat(state(anna, "check", daily + "&offsets=" + time.minusYears(1) + "," + change))
+                .isEqualTo("due");
+        assertThat(Instant.parse(server.askAsOperator("GET", "/api/v1/jobs")
+                        .body()
+                        .at("/items/0/overdueAt")
+                        .asString()))
+                .isEqualTo(time.plusHours(25).toInstant());
+        assertThat(text(ask(anna, "check", daily + "&offsets=" + change + "," + time), "parameter"))
+                .isEqualTo("offsets");
+        assertThat(text(ask(anna, "check", call + "&period=day&offsets=" + time), "parameter"))
+                .isEqualTo("period");
+        assertThat(text(ask(anna, "check", call + "&period=0+24+*+*+*"), "detail"))
+                .contains("the hour is '24'");
+    }
+
+    @Test
+    void pausedPeriodLooksLikeARunUnderWayAndAPausedRunIdLikeABusyLock() {
+        ask(anna, "check", call);
+        server.askAsOperator("PUT", "/api/v1/jobs/job/pause?for=1h&reason=disks");
+        Answer period = ask(anna, "check", call.replace("runId=a", "period=month"));
+        assertThat(List.of(text(period, "state"), text(period, "paused"))).containsExactly("running", "true");
+        assertThat(text(period, "detail")).contains("is paused until", "(disks)");
+        Answer named = ask(anna, "check", call);
+        assertThat(List.of(text(named, "type"), text(named, "reason")))
+                .containsExactly("urn:flomd:problem:busy", "paused");
     }
 
     @Test

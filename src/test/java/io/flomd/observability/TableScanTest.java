@@ -76,14 +76,15 @@ class TableScanTest {
     @CsvSource({
         "-r/a --run-id=1, -r/a --run-id=1, false",
         "-r/z -r/db --run-id=1, -r/z -r/db --run-id=1, false",
-        "-r/z -r/db --run-id=1, -r/y -r/db --run-id=1, true",
+        "-r/z -r/db --run-id=1, -r/y -r/db --run-id=1, false",
+        "-r/db, -r/y -r/db --run-id=1, true",
         "-r/a --run-id=1, -r/a --lease, true",
         "-r/a, -r/a --run-id=1, true",
         "-r/a --reason=leader election, -r/a --reason=leader election, false",
         "-r/a --reason=leader election, -r/a, true",
         "-r/a, -r/a --reason=leader election, true"
     })
-    void waiterIsBlockedUnlessTheHolderDoesItsWork(String holder, String waiter, boolean isBlocked) {
+    void waiterIsBlockedUnlessItIsAJobBehindAnAttemptOrStandsBy(String holder, String waiter, boolean isBlocked) {
         start(holder);
         await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(folder.resolve("begun")));
         start(waiter);

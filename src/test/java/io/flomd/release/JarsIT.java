@@ -202,9 +202,9 @@ class JarsIT {
                     JarContents service = new JarContents(SERVICE)) {
                 Set<String> shaded = jar.names().stream()
                         .filter(file -> file.startsWith("io/flomd/shaded/"))
-                        .map(file -> file.split("/", -1)[3])
+                        .map(file -> file.split("/", -1)[3].replace("spring", "spring-context"))
                         .collect(Collectors.toSet());
-                assertThat(shaded).containsExactlyInAnyOrder("gson", "snakeyaml");
+                assertThat(shaded).containsExactlyInAnyOrder("gson", "snakeyaml", "spring-context");
                 List<String> libraries = components(service).stream()
                         .filter(library -> library.shadedIn().isEmpty())
                         .map(BillOfMaterials.Component::coordinates)

@@ -60,6 +60,9 @@ class RequestScriptTest {
             "trust-exit-status",
             "overdue-after",
             "forget",
+            "pause",
+            "for",
+            "resume",
             "jobs",
             "failing");
 

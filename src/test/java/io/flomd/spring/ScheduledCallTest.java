@@ -13,10 +13,13 @@ import io.flomd.client.LockRequest;
 import io.flomd.resource.ResourceName;
 import io.flomd.server.TestServer;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.JobRun;
 import io.flomd.table.model.JobRun.Outcome;
+import io.flomd.table.model.LockCommand;
 import io.flomd.testing.ServerPlace;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -91,6 +94,14 @@ class ScheduledCallTest {
         }
     }
 
+    static class Yearly {
+        @Scheduled(cron = "${cron}", zone = "Asia/Tokyo")
+        @Locked(value = "/report", oncePer = Locked.SCHEDULE)
+        public Integer write(Supplier<Integer> work) {
+            return work.get();
+        }
+    }
+
     static class Kept {
         @Locked(value = "/report", oncePer = "day", keepFor = "1h")
         public void write() {}
@@ -103,6 +114,46 @@ class ScheduledCallTest {
 
     private JobHistory job() {
         return server.engine.query(table -> table.jobs().find(ResourceName.of("/report"), 0));
+    }
+
+    @Test
+    void scheduleOfTheMethodGivesItsPeriodsAndAPauseSkipsIt() {
+        runner.withBean(Yearly.class).withPropertyValues("cron=0 0 3 L FEB ?").run(context -> {
+            Yearly yearly = context.getBean(Yearly.class);
+            pauseUntil(Long.MAX_VALUE / 1_000);
+            assertThat(yearly.write(runs::incrementAndGet)).isNull();
+            pauseUntil(0);
+            assertThat(yearly.write(runs::incrementAndGet)).isOne();
+            assertThat(yearly.write(runs::incrementAndGet)).isNull();
+            assertThat(job().runs().get(0).id().toString()).matches("....-02-2[89]T03:00");
+            assertThat(Instant.ofEpochMilli(job().dueMillis(0)).toString()).matches("....-02-2[78]T19:00:00Z");
+        });
+    }
+
+    private void pauseUntil(long millis) {
+        JobPause pause = new JobPause(ResourceName.of("/report"), millis, "disks");
+        server.engine.submit(now -> new LockCommand.PauseJobs(pause, now, 1));
+    }
+
+    @Test
+    void scheduleThatIsTurnedOffLeavesAnOrdinaryLock() {
+        runner.withBean(Yearly.class).withPropertyValues("cron=-").run(context -> {
+            context.getBean(Yearly.class).write(runs::incrementAndGet);
+            assertThat(context.getBean(Yearly.class).write(runs::incrementAndGet))
+                    .isEqualTo(2);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "*/10 * * * * *, at most once a minute",
+        "'', needs exactly one @Scheduled(cron)",
+        "0 0 3 30 2 *, never due"
+    })
+    void refusesAScheduleThatGivesNoPeriods(String cron, String why) {
+        runner.withBean(Yearly.class)
+                .withPropertyValues("cron=" + cron)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(why));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.flomd.table.model.AcquireOptions;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.Delivery;
 import io.flomd.table.model.Disconnect;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LockCommand;
@@ -121,7 +122,13 @@ class CommandCodecTest {
                 new LeaseCommand.Release(LEASE, 1, 18, true),
                 new LeaseCommand.TellJob(
                         LEASE, 18, 7, JobMessage.decode("!END day@23:00 1440 2880  5 6 2 9 3 /nightly")),
+                new LeaseCommand.TellJob(
+                        LEASE,
+                        18,
+                        7,
+                        JobMessage.decode("!CHECK cron:0_3_*_*_1-5:60/60:120/Z:180/-1 0 0 a 5 6 2 9 0 /nightly")),
                 new LockCommand.ForgetJob(ResourceName.of("/nightly"), 18),
+                new LockCommand.PauseJobs(new JobPause(ResourceName.of("/db"), 9, "größere Platten"), 18, 7),
                 new LeaseCommand.End(LEASE, 19),
                 new LeaseCommand.Attach(LEASE, 3, 20),
                 new LeaseCommand.Abandon(LEASE, 3, 20, 7),

@@ -3,9 +3,11 @@ package io.flomd.table;
 import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobMessage.Step;
 import io.flomd.resource.JobPeriod;
+import io.flomd.resource.JobSchedule;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
@@ -153,6 +155,7 @@ final class JobTraces {
         }
         if (level >= 8) {
             trace.nameManyRuns();
+            trace.followExpressions();
         }
         trace.callJobs();
         trace.letJobsExpire();
@@ -222,6 +225,56 @@ final class JobTraces {
                 new JobMessage.Details(minutes, 0, MINUTE_MILLIS, false));
         add(new LeaseCommand.TellJob(holder.key, nowMicros, atMillis, begin));
         add(new LeaseCommand.TellJob(holder.key, nowMicros, atMillis, begin.next(Step.END, 0, status)));
+    }
+
+    /**
+     * Calls three expressions and the period {@code day} under twin names, with missed times, failures and pauses. The
+     * times are made up here, because a trace must not depend on a calendar library.
+     */
+    private void followExpressions() {
+        Caller caller = new Caller();
+        add(new LeaseCommand.Acquire(
+                caller.key, 1, nowMicros, Wish.of("/e", "e").request(), LockTimes.NONE));
+        for (int round = 0; round < 60; round++) {
+            wallMillis += random.nextInt(oneIn(8) ? 100 : 14) * 60 * MINUTE_MILLIS;
+            if (oneIn(6)) {
+                long until = wallMillis + random.nextInt(3) * 1_440 * MINUTE_MILLIS;
+                add(new LockCommand.PauseJobs(
+                        new JobPause(ResourceName.of(oneIn(2) ? "e" : "/e"), until, "why"), nowMicros, wallMillis));
+            }
+            JobPeriod day = oneIn(4) ? new JobPeriod(1_440, 0) : null;
+            JobSchedule schedule = day == null ? daily(oneIn(3) ? 4 + random.nextInt(2) : 3, oneIn(4) ? 5 : 0) : null;
+            RunId run = oneIn(8)
+                    ? RunId.named("e" + round)
+                    : day == null ? schedule.run(0) : day.runAt(wallMillis / MINUTE_MILLIS);
+            JobMessage begin = new JobMessage(
+                    Step.BEGIN,
+                    ResourceName.of(oneIn(2) ? "e" : "/e"),
+                    day,
+                    run,
+                    commands.size(),
+                    wallMillis,
+                    random.nextInt(2),
+                    oneIn(20) ? MINUTE_MILLIS : 0,
+                    0,
+                    new JobMessage.Details(random.nextInt(3), 0, 0, oneIn(10)),
+                    schedule);
+            add(new LeaseCommand.TellJob(caller.key, nowMicros, wallMillis, begin));
+            add(new LeaseCommand.TellJob(caller.key, nowMicros, wallMillis, begin.next(Step.END, 0, oneIn(4) ? 1 : 0)));
+        }
+        add(new LeaseCommand.End(caller.key, nowMicros));
+        add(new LockCommand.ForgetJob(ResourceName.of("e"), nowMicros));
+        add(new LockCommand.ForgetJob(ResourceName.of("/e"), nowMicros));
+    }
+
+    private JobSchedule daily(int hour, int hoursBehind) {
+        long first =
+                new JobPeriod(1_440, 60 * hour).boundaryOf(wallMillis / MINUTE_MILLIS - 60L * hoursBehind) + 60L * hour;
+        List<JobSchedule.Time> times = new ArrayList<>();
+        for (long minute = first; times.size() < JobSchedule.MIN_TIMES; minute += 1_440) {
+            times.add(new JobSchedule.Time((minute + 60L * hoursBehind) * 60, minute, false));
+        }
+        return new JobSchedule("0 " + hour + " * * *", times);
     }
 
     private void callJobs() {

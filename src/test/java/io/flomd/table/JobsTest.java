@@ -441,7 +441,7 @@ class JobsTest {
 
     /** Gives the job successes that have left its history, one for each of the last minutes. */
     private void rememberIds(int count) {
-        table.jobs.changeRunIds(JOB, ids -> {
+        table.jobs.runIds.change(JOB, ids -> {
             for (int i = count; i > 0; i--) {
                 long end = now - Math.min(i, 43_200) * MINUTE;
                 ids.put(new JobRun(
@@ -576,10 +576,10 @@ class JobsTest {
         now += 13 * HOUR;
         long success = now;
         new Caller("a").retryingAfter(0).overdueAfter(36 * HOUR, false).run(Step.END, 0);
-        assertThat(job().dueMillis()).isEqualTo((isStated ? success : first) + 36 * HOUR);
+        assertThat(job().dueMillis(now)).isEqualTo((isStated ? success : first) + 36 * HOUR);
         now = first + DAY;
         new Caller("a").overdueAfter(36 * HOUR, false).begin(LockMode.EX);
-        assertThat(job().dueMillis()).isEqualTo(success + 36 * HOUR);
+        assertThat(job().dueMillis(now)).isEqualTo(success + 36 * HOUR);
     }
 
     @Test
@@ -589,16 +589,16 @@ class JobsTest {
         now += 3 * DAY;
         new Caller("a").overdueAfter(36 * HOUR, false).run(Step.END, 0);
         repeat.run(Step.END, 0);
-        assertThat(job().dueMillis()).isEqualTo(now + 36 * HOUR);
+        assertThat(job().dueMillis(now)).isEqualTo(now + 36 * HOUR);
     }
 
     @Test
     void statedOverdueTimeLastsUntilAnotherIsStated() {
         new Caller("old").overdueAfter(75 * HOUR, false).run(Step.END, 0);
         new Caller("old").overdueAfter(36 * HOUR, false).tell(Step.CHECK);
-        assertThat(job().dueMillis()).isEqualTo(now + 75 * HOUR);
+        assertThat(job().dueMillis(now)).isEqualTo(now + 75 * HOUR);
         new Caller("new").overdueAfter(36 * HOUR, true).tell(Step.CHECK);
-        assertThat(job().dueMillis()).isEqualTo(now + 36 * HOUR);
+        assertThat(job().dueMillis(now)).isEqualTo(now + 36 * HOUR);
     }
 
     @ParameterizedTest
@@ -640,7 +640,7 @@ class JobsTest {
     void statedOverdueTimeEndsWhenTheLengthOfThePeriodChanges() {
         new Caller("a").oncePer("month", 0).overdueAfter(32 * DAY, true).run(Step.END, 0);
         new Caller("a").oncePer("day", 0).overdueAfter(36 * HOUR, false).run(Step.END, 0);
-        assertThat(job().dueMillis()).isEqualTo(now + 36 * HOUR);
+        assertThat(job().dueMillis(now)).isEqualTo(now + 36 * HOUR);
         assertThat(job().calls().isStated()).isFalse();
     }
 }

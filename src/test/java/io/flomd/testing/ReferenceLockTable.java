@@ -163,6 +163,11 @@ public final class ReferenceLockTable implements LockCommand.Handler {
     }
 
     @Override
+    public void onPauseJobs(LockCommand.PauseJobs command) {
+        throw new UnsupportedOperationException("a pause changes no lock, so the model leaves it to JobPausesTest");
+    }
+
+    @Override
     public void onRevokeLock(LockCommand.RevokeLock command) {
         ReferenceCompound whole = state.compounds.find(command.session(), command.request());
         if (whole != null && whole.isIncomplete()) {

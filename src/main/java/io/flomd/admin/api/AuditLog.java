@@ -93,9 +93,13 @@ record AuditLog(
         return stopTime.isZero() ? "" : " (stopping for at most " + StopTimes.text(stopTime) + ")";
     }
 
-    void forgetsJob(Caller caller, ResourceName job, String reason) {
+    void changesJob(Caller caller, String what, String reason) {
         listener.accept(HttpEvent.CHANGED_JOB);
-        logStart(caller, "is removing the records of job " + job.text(), reason);
+        logStart(caller, what, reason);
+    }
+
+    void refusedPause() {
+        listener.accept(HttpEvent.TOO_MANY_JOBS);
     }
 
     void drained(Caller caller, String reason) {

@@ -4,6 +4,7 @@ import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.resource.ResourceName;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobStatus;
 import io.flomd.table.model.LockCommand;
 import io.flomd.web.ApiParameter;
 import io.flomd.web.ApiProblem;
@@ -95,7 +96,7 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
         boolean failingFirst = request.find(SORT).orElse("name").equals("failing");
         NavigableMap<Position, JobHistory> jobs = new TreeMap<>(Position.ORDER);
         for (JobHistory job : engine.query(table -> table.jobs().list(now))) {
-            boolean isFailing = job.hasFailed(now) || job.isOverdue(now) || isNearlyFull(job);
+            boolean isFailing = statusOf(job, now).needsAttention();
             if (failing.orElse(isFailing) == isFailing && job.name().text().contains(part)) {
                 jobs.put(new Position(failingFirst && isFailing, job.name()), job);
             }
@@ -113,9 +114,9 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     }
 
     private Mono<JobModel.Job> forget(ApiRequest request) {
-        ResourceName name = request.get(ResourceFilter.NAME);
         String reason = request.get(ReleaseHandlers.REASON);
-        JobHistory job = require(name);
+        JobHistory job = require(request.get(ResourceFilter.NAME));
+        ResourceName name = job.name();
         if (job.running() != null) {
             throw ApiProblem.of(
                     ProblemType.JOB_RUNNING,
@@ -123,7 +124,7 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                     name.text(),
                     "job '" + name + "' is running; wait for its end, or revoke its lock first");
         }
-        audit.forgetsJob(request.caller(), name, reason);
+        audit.changesJob(request.caller(), "is removing the records of job " + name.text(), reason);
         engine.submit(now -> new LockCommand.ForgetJob(name, now));
         return Mono.fromFuture(engine.flush())
                 .timeout(TIMEOUT, Mono.empty(), audit.worker())
@@ -154,10 +155,11 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
     }
 
     private JobModel.Job model(JobHistory job) {
-        return JobModel.of(job, isNearlyFull(job), engine.leasesOutliveServer(), clock.wallMillis());
+        long now = clock.wallMillis();
+        return JobModel.of(job, statusOf(job, now), engine.leasesOutliveServer(), now);
     }
 
-    private boolean isNearlyFull(JobHistory job) {
-        return engine.query(table -> table.jobs().isNearlyFull(job.name(), clock.wallMillis()));
+    private JobStatus statusOf(JobHistory job, long nowMillis) {
+        return engine.query(table -> table.jobs().statusOf(job, nowMillis));
     }
 }

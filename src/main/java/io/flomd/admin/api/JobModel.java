@@ -3,9 +3,15 @@ package io.flomd.admin.api;
 import io.flomd.resource.JobPeriod;
 import io.flomd.table.model.JobGap;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.JobRun;
+import io.flomd.table.model.JobStatus;
+import io.flomd.table.model.WatchedSchedule;
 import io.flomd.web.ApiJson;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The responses about scheduled jobs. Times are in the notation of ISO 8601. */
@@ -21,12 +27,14 @@ final class JobModel {
             boolean persistent, List<Job> items, @Nullable String next, int total) {}
 
     /**
-     * @param state {@code failed}, {@code overdue}, {@code nearly-full}, {@code running}, {@code ok} or {@code new};
-     *     the first that applies
+     * @param state {@code failed}, {@code overdue}, {@code nearly-full}, {@code running}, {@code paused}, {@code ok} or
+     *     {@code new}; the first that applies
+     * @param period the calendar period, or the cron expressions separated by semicolons
      * @param runs newest first
      * @param gaps the periods without a run, newest first
      * @param failureIndex the index in {@code runs} of the attempt because of which the state is {@code failed}
      * @param overdueAfterMillis the overdue time, if a caller has stated it
+     * @param pause the pause that covers the job and ends last
      */
     record Job(
             String name,
@@ -38,10 +46,27 @@ final class JobModel {
             List<Run> runs,
             List<PeriodGap> gaps,
             @Nullable Integer failureIndex,
-            @Nullable Long overdueAfterMillis) {}
+            @Nullable Long overdueAfterMillis,
+            @Nullable Pause pause) {}
 
-    /** @param after the ID of the run that precedes these periods */
-    record PeriodGap(String after, String first, String last, long periods) {}
+    /**
+     * @param after the ID of the run that precedes these periods; empty if there is none
+     * @param mayBeLonger true if later times may have been missed too; otherwise absent
+     * @param paused the reason of the pause that has excused these periods
+     */
+    record PeriodGap(
+            String after,
+            String first,
+            String last,
+            long periods,
+            @Nullable Boolean mayBeLonger,
+            @Nullable String paused) {}
+
+    /** @param name the job or path that was paused */
+    record Pause(String name, String until, String reason) {}
+
+    /** @param jobs how many known jobs the pause covers */
+    record PauseChange(Pause pause, long jobs) {}
 
     /** @param id the period, or the name that the caller gave the run */
     record Run(
@@ -54,25 +79,48 @@ final class JobModel {
             String outcome,
             @Nullable Integer status) {}
 
-    static Job of(JobHistory job, boolean isNearlyFull, boolean persistent, long nowMillis) {
-        JobPeriod period = job.calls().period();
+    static Job of(JobHistory job, JobStatus status, boolean persistent, long nowMillis) {
+        List<WatchedSchedule> schedules = job.agenda().watched(nowMillis);
+        String period = Stream.concat(
+                        schedules.stream().map(watched -> watched.schedule().expression()),
+                        Stream.ofNullable(job.calls().period()).map(JobPeriod::toString))
+                .collect(Collectors.joining("; "));
+        Long stated = job.calls().isStated()
+                ? Long.valueOf(job.calls().overdueMillis())
+                : schedules.stream()
+                        .map(WatchedSchedule::statedMillis)
+                        .filter(millis -> millis != 0)
+                        .min(Long::compare)
+                        .orElse(null);
         JobRun failure = job.failure(nowMillis);
+        JobPause pause = status.pause();
+        long dueMillis = Math.max(job.dueMillis(nowMillis), pause == null ? 0 : pause.untilMillis());
         return new Job(
                 job.name().text(),
-                period == null ? null : period.toString(),
-                state(job, isNearlyFull, nowMillis),
+                period.isEmpty() ? null : period,
+                state(job, status),
                 persistent,
                 job.successMillis() == 0 ? null : time(job.successMillis()),
-                job.dueMillis() == Long.MAX_VALUE ? null : time(job.dueMillis()),
+                dueMillis == Long.MAX_VALUE ? null : time(dueMillis),
                 job.runs().stream().map(run -> of(run, nowMillis)).toList(),
                 JobGap.of(job, nowMillis).stream().map(JobModel::of).toList(),
                 failure == null ? null : job.runs().indexOf(failure),
-                job.calls().isStated() ? job.calls().overdueMillis() : null);
+                stated,
+                pause == null ? null : of(pause));
+    }
+
+    static Pause of(JobPause pause) {
+        return new Pause(pause.name().text(), time(pause.untilMillis()), pause.reason());
     }
 
     private static PeriodGap of(JobGap gap) {
         return new PeriodGap(
-                gap.after().toString(), gap.first().toString(), gap.last().toString(), gap.periods());
+                Objects.toString(gap.after(), ""),
+                gap.first().toString(),
+                gap.last().toString(),
+                gap.periods(),
+                gap.mayBeLonger() ? true : null,
+                gap.pauseReason());
     }
 
     private static Run of(JobRun run, long nowMillis) {
@@ -88,15 +136,17 @@ final class JobModel {
                 hasStatus ? run.status() : null);
     }
 
-    private static String state(JobHistory job, boolean isNearlyFull, long nowMillis) {
-        if (job.hasFailed(nowMillis)) {
+    private static String state(JobHistory job, JobStatus status) {
+        if (status.hasFailed()) {
             return "failed";
-        } else if (job.isOverdue(nowMillis)) {
+        } else if (status.isOverdue()) {
             return "overdue";
-        } else if (isNearlyFull) {
+        } else if (status.isNearlyFull()) {
             return "nearly-full";
         } else if (job.running() != null) {
             return "running";
+        } else if (status.pause() != null) {
+            return "paused";
         }
         return job.runs().isEmpty() ? "new" : "ok";
     }

@@ -11,9 +11,7 @@ import io.flomd.text.TimeWithUnit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,23 +53,23 @@ record JobView(String json, JsonObject job) {
         long stated = job.number("overdueAfterMillis");
         lines.add("Last success: " + time(job.text("lastSuccess")) + ". Overdue after: " + time(job.text("overdueAt"))
                 + (stated == 0 ? "." : " (--overdue-after=" + TimeWithUnit.of(stated) + ")."));
+        JsonObject pause = job.object("pause");
+        if (!pause.text("until").isEmpty()) {
+            lines.add("Paused until " + time(pause.text("until"))
+                    + EscapedText.of((pause.text("name").equals(job.text("name")) ? "" : " with " + pause.text("name"))
+                            + ": " + pause.text("reason")));
+        }
         if (Boolean.FALSE.equals(job.flag("persistent"))) {
             lines.add("The server keeps these records in memory, and loses them when it restarts.");
         }
         TextTable table = new TextTable(COLUMNS);
-        Map<String, JsonObject> gaps = new HashMap<>();
-        job.objects("gaps").forEach(gap -> gaps.put(gap.text("after"), gap));
+        List<JsonObject> gaps = new ArrayList<>(job.objects("gaps"));
         for (JsonObject run : job.objects("runs")) {
-            JsonObject gap = gaps.remove(run.text("id"));
-            if (gap != null) {
-                long more = gap.number("periods") - 1;
-                table.add(List.of(
-                        EscapedText.of(gap.text("first")) + (more > 0 ? " and " + more + " more" : ""),
-                        "no run",
-                        "",
-                        "",
-                        ""));
-            }
+            List<JsonObject> later = gaps.stream()
+                    .filter(gap -> gap.text("after").equals(run.text("id")))
+                    .toList();
+            later.forEach(gap -> table.add(row(gap)));
+            gaps.removeAll(later);
             table.add(List.of(
                     id(run),
                     outcome(run),
@@ -79,8 +77,19 @@ record JobView(String json, JsonObject job) {
                     TerminalViews.brief(Duration.ofMillis(run.number("durationMillis"))),
                     EscapedText.of(run.text("holder"))));
         }
+        gaps.forEach(gap -> table.add(row(gap)));
         lines.addAll(table.lines(width == 0 ? PIPE_WIDTH : width));
         return lines;
+    }
+
+    private static List<String> row(JsonObject gap) {
+        long more = gap.number("periods") - 1;
+        String others = Boolean.TRUE.equals(gap.flag("mayBeLonger"))
+                ? " and at least " + more + " more"
+                : more > 0 ? " and " + more + " more" : "";
+        String reason = EscapedText.of(gap.text("paused"));
+        return List.of(
+                EscapedText.of(gap.text("first")) + others, reason.isEmpty() ? "no run" : "paused", "", "", reason);
     }
 
     static String id(JsonObject run) {

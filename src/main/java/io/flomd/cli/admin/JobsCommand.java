@@ -11,14 +11,20 @@ import io.flomd.cli.terminal.ExitCase;
 import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.cli.terminal.Output;
 import io.flomd.json.JsonObject;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.TwinNames;
+import io.flomd.resource.UserInputName;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * {@code flom --jobs}: lists the scheduled jobs. With {@code --failing}, it is a check that is silent while all is
- * well.
+ * well. Names select jobs and paths, and a name that the server does not know is a failure of that check.
  */
 public record JobsCommand(ServiceHttp http, CommandSettings settings, Output output, boolean showsProgress) {
     private static final List<Column> COLUMNS = List.of(
@@ -32,11 +38,57 @@ public record JobsCommand(ServiceHttp http, CommandSettings settings, Output out
 
     public int run() throws CommandFailure, InterruptedException {
         boolean onlyFailing = settings.line.has(Options.FAILING);
+        List<ResourceName> names = names();
         JobList list = new JobList(http, onlyFailing);
+        List<ResourceName> unknown = unknownAmong(names);
         int count = settings.line.has(Options.JSON)
-                ? printJson(list.read(JsonObject::toString, this::onWait))
-                : printTable(list.read(JobsCommand::row, this::onWait), onlyFailing);
+                ? printJson(read(list, names, unknown, JsonObject::toString))
+                : printTable(read(list, names, unknown, JobsCommand::row), onlyFailing);
         return onlyFailing && count > 0 ? settings.status(ExitCase.FAILED) : ExitStatus.OK;
+    }
+
+    private List<ResourceName> names() throws CommandFailure {
+        List<ResourceName> names = new ArrayList<>();
+        for (String word : settings.line.words()) {
+            String mistake = CommandSettings.mistakeIn(word);
+            if (mistake != null) {
+                throw CommandFailure.error("flom: --jobs takes the names of jobs after its options: " + mistake);
+            }
+            names.add(UserInputName.of(word));
+        }
+        return names;
+    }
+
+    private List<ResourceName> unknownAmong(List<ResourceName> names) throws CommandFailure, InterruptedException {
+        List<ResourceName> known =
+                names.isEmpty() ? List.of() : new JobList(http, false).read(JobsCommand::nameOf, this::onWait);
+        return names.stream()
+                .filter(name -> known.stream().noneMatch(job -> TwinNames.isSameOrBelow(job, name)))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the selected jobs, followed by an entry for each unknown name. */
+    private <T> List<T> read(
+            JobList list, List<ResourceName> names, List<ResourceName> unknown, Function<JsonObject, T> extract)
+            throws CommandFailure, InterruptedException {
+        List<T> jobs = new ArrayList<>();
+        list.read(job -> isSelected(job, names) ? List.of(extract.apply(job)) : List.<T>of(), this::onWait)
+                .forEach(jobs::addAll);
+        for (ResourceName name : unknown) {
+            jobs.add(extract.apply(JsonObject.EMPTY.with("name", name.text()).with("state", "unknown")));
+        }
+        return jobs;
+    }
+
+    private static boolean isSelected(JsonObject job, List<ResourceName> names) {
+        return names.isEmpty() || names.stream().anyMatch(name -> TwinNames.isSameOrBelow(nameOf(job), name));
+    }
+
+    /** Any name can be read as a path, because it is only compared. */
+    private static ResourceName nameOf(JsonObject job) {
+        return ResourceName.ofPath(
+                "/" + new String(job.text("name").getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     }
 
     /** Returns the number of jobs. */

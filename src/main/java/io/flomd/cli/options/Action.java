@@ -12,6 +12,8 @@ public enum Action {
     RELEASE_KEY,
     RELEASE,
     FORGET,
+    PAUSE,
+    RESUME,
     SHOW,
     JOBS,
     CONSOLE,
@@ -29,6 +31,12 @@ public enum Action {
 
     /** Whether the action needs the service's HTTP API, but not its lock port. */
     public boolean usesOnlyHttp() {
-        return this == RELEASE || this == FORGET || this == SHOW || this == JOBS || this == CONSOLE;
+        return this == RELEASE
+                || this == FORGET
+                || this == PAUSE
+                || this == RESUME
+                || this == SHOW
+                || this == JOBS
+                || this == CONSOLE;
     }
 }

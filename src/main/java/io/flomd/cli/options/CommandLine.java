@@ -237,8 +237,7 @@ public final class CommandLine {
     }
 
     /** Returns the option's last value in milliseconds, or null if there is none. */
-    @Nullable
-    Long millis(Option.LongTime option) {
+    public @Nullable Long millis(Option.LongTime option) {
         String text = text(option);
         return text == null ? null : millis(text);
     }

@@ -40,7 +40,7 @@ public final class Help {
             TIME has a unit: 250ms, 1.5s, 10m, 2h or 1d. A bare number is milliseconds.
 
             The exit status is that of the command, or one of these:
-              93 another run of the scheduled job has failed or has not ended
+              92 the job is paused             93 another run has failed or is in the way
               94 replaced by a newer request   95 --hold expired   96 no such resource
               97 cannot run the command        98 lock is busy     99 any other error
 

@@ -84,6 +84,10 @@ public final class OptionRules {
     }
 
     private static void checkNoCommand(CommandLine line, Given selector) throws CommandFailure {
+        if (action(selector) == Action.JOBS) {
+            // The plain words are the names of jobs.
+            return;
+        }
         // --show takes one plain word, the resource name, which is not a command.
         int names = action(selector) == Action.SHOW && selector.value() == null ? 1 : 0;
         if (line.words().size() > names) {
@@ -115,12 +119,17 @@ public final class OptionRules {
         if (option == Options.FAILING) {
             // A check that ignored it would always succeed.
             return false;
+        } else if (option == Options.FOR) {
+            // The action would last for another time than the user has stated.
+            return false;
         }
         return switch (action) {
             case JOBS -> option != Options.RESOURCE_NAME && option != Options.MINE;
             case QUIESCE_EXIT, IMMEDIATE_EXIT -> option != Options.RESOURCE_NAME && option != Options.LOCK_MODE;
             case RELEASE -> option != Options.MINE && option != Options.ELEMENT;
             case FORGET -> option != Options.MINE && option.group != OptionGroup.JOB;
+            case PAUSE, RESUME ->
+                option != Options.MINE && option != Options.RESOURCE_NAME && option.group != OptionGroup.JOB;
             case TAKE -> option != Options.KEEP_IF && option != Options.HOLD && option.group != OptionGroup.JOB;
             default -> true;
         };

@@ -113,7 +113,7 @@ public final class OptionValues extends SettingValues {
                 throw CommandFailure.error(message(Options.STATUS, mistake))
                         .because(
                                 "expected CASE=NUMBER with a number from 0 to 255, such as busy=0,no-server=75; the cases are busy,"
-                                        + " no-server, lost, replaced and failed, plus held, kept and free with --show NAME");
+                                        + " no-server, lost, replaced, failed and paused, plus held, kept and free with --show NAME");
             }
         }
         if (!settings.statuses.isEmpty()) {
@@ -129,6 +129,7 @@ public final class OptionValues extends SettingValues {
                 case BUSY, REPLACED -> settings.action.acquiresLock() ? "" : "a command or --take";
                 case FAILED ->
                     hasAny(OF_JOBS) || line.has(Options.FAILING) ? "" : "--once-per or --run-id, or with --failing";
+                case PAUSED -> hasAny(OF_JOBS) ? "" : "--once-per or --run-id";
                 case LOST -> settings.action == Action.RUN ? "" : "a command";
                 case HELD, KEPT, FREE ->
                     settings.action == Action.SHOW && showsOnce ? "" : "--show NAME without --watch";

@@ -37,7 +37,7 @@ public final class Options {
     public static final Option.Text ELEMENT = add(own(OptionGroup.LOCK, "element")
             .text(Argument.NAME, "Lock this element of a set instead of any free one."));
     public static final Option.Text REASON = add(own(OptionGroup.LOCK, "reason")
-            .usedBy(Action.RUN, Action.TAKE, Action.RELEASE, Action.FORGET)
+            .usedBy(Action.RUN, Action.TAKE, Action.RELEASE, Action.FORGET, Action.PAUSE, Action.RESUME)
             .text(Argument.TEXT, "Tell others why you are taking or revoking the lock."));
     public static final Option.YesNo RESOURCE_CREATE = add(ofFlom(OptionGroup.LOCK, "resource-create")
             .letter('e')
@@ -74,6 +74,8 @@ public final class Options {
                             Action.RELEASE_KEY,
                             Action.RELEASE,
                             Action.FORGET,
+                            Action.PAUSE,
+                            Action.RESUME,
                             Action.SHOW,
                             Action.JOBS,
                             Action.CONSOLE,
@@ -81,7 +83,7 @@ public final class Options {
                             Action.IMMEDIATE_EXIT)
                     .text(
                             Argument.CASE_AND_STATUS,
-                            "Set the exit status for an outcome: busy, no-server, lost, replaced, failed, held, kept or free."));
+                            "Set the exit status for an outcome: busy, no-server, lost, replaced, failed, paused, held, kept or free."));
     public static final Option.YesNo PROGRESS = add(
             own(OptionGroup.WAIT, "progress")
                     .usedBy(Action.RUN, Action.TAKE, Action.JOBS)
@@ -125,7 +127,7 @@ public final class Options {
             .choice(WithoutServer.values(), "Whether to run the command without a lock if no server answers."));
 
     public static final Option.Text ONCE_PER = add(
-            own(OptionGroup.JOB, "once-per").text(Argument.PERIOD, "Run once per day, hour, 15m or another period."));
+            own(OptionGroup.JOB, "once-per").text(Argument.PERIOD, "Run once per '0 3 * * *', day or another period."));
     public static final Option.Text RUN_ID = add(own(OptionGroup.JOB, "run-id")
             .text(Argument.NAME, "Run once for this name instead of the current period."));
     public static final Option.Int RETRIES = add(own(OptionGroup.JOB, "retries")
@@ -137,7 +139,6 @@ public final class Options {
     public static final Option.Flag TRUST_EXIT_STATUS = add(
             own(OptionGroup.JOB, "trust-exit-status").flag("Count status 0 as a success even after TERM, INT or HUP."));
     public static final Option.LongTime OVERDUE_AFTER = add(own(OptionGroup.JOB, "overdue-after")
-            .byDefault("1.5 periods")
             .longTime("Report the job as overdue this long after its last success."));
 
     public static final Option.Int LEASE = add(own(OptionGroup.LEASE, "lease")
@@ -161,11 +162,12 @@ public final class Options {
             .syntax(Syntax.OPTIONAL)
             .selects(Action.SHOW)
             .text(Argument.NAME, "List holders, waiters and a job's recent runs."));
-    public static final Option.Flag JOBS =
-            add(own(OptionGroup.OPERATE, "jobs").selects(Action.JOBS).flag("List the scheduled jobs."));
+    public static final Option.Flag JOBS = add(own(OptionGroup.OPERATE, "jobs")
+            .selects(Action.JOBS)
+            .flag("List the scheduled jobs, or those whose names follow."));
     public static final Option.Flag FAILING = add(own(OptionGroup.OPERATE, "failing")
             .usedBy(Action.JOBS)
-            .flag("List only failed and overdue jobs, and exit with status 93 if there are any."));
+            .flag("List only failed, overdue and unknown jobs, and exit with status 93 if there are any."));
     public static final Option.Flag JSON = add(own(OptionGroup.OPERATE, "json")
             .usedBy(Action.SHOW, Action.JOBS, Action.RELEASE)
             .flag("Print the result of --show, --jobs or --release as JSON."));
@@ -182,6 +184,13 @@ public final class Options {
     public static final Option.Text FORGET = add(own(OptionGroup.OPERATE, "forget")
             .selects(Action.FORGET)
             .text(Argument.NAME, "Remove the records of a scheduled job (needs --reason)."));
+    public static final Option.Text PAUSE = add(own(OptionGroup.OPERATE, "pause")
+            .selects(Action.PAUSE)
+            .text(Argument.NAME, "Pause a scheduled job, or all jobs below a path (needs --for and --reason)."));
+    public static final Option.LongTime FOR =
+            add(own(OptionGroup.OPERATE, "for").usedBy(Action.PAUSE).longTime("How long the pause lasts."));
+    public static final Option.Text RESUME =
+            add(own(OptionGroup.OPERATE, "resume").selects(Action.RESUME).text(Argument.NAME, "End a pause early."));
     public static final Option.Flag CONSOLE = add(own(OptionGroup.OPERATE, "console")
             .selects(Action.CONSOLE)
             .flag("Print a link to the web console. The link contains an operator token."));

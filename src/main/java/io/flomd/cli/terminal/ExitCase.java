@@ -13,6 +13,7 @@ public enum ExitCase {
     LOST(ExitStatus.GENERIC_ERROR),
     REPLACED(ExitStatus.REPLACED),
     FAILED(ExitStatus.JOB_FAILED),
+    PAUSED(ExitStatus.JOB_PAUSED),
     /** {@code --show NAME}: a client has the lock. */
     HELD(ExitStatus.OK),
     /** {@code --show NAME}: the lock has no holder, but is still blocked by {@code --keep}. */

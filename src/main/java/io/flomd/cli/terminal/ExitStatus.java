@@ -6,7 +6,9 @@ public final class ExitStatus {
     public static final int DEBUG_FEATURE_FAILED = 1;
     /** The lock to release no longer exists. */
     public static final int LOCK_GONE = 1;
-    /** The run of a scheduled job has failed in another call, or an earlier run has not ended. */
+    /** An operator has paused the scheduled job. */
+    static final int JOB_PAUSED = 92;
+    /** The run of a scheduled job has failed elsewhere or was done by other work, or an earlier run has not ended. */
     static final int JOB_FAILED = 93;
     /** A newer request of the same group replaced this one. */
     static final int REPLACED = 94;

@@ -6,6 +6,7 @@ import io.flomd.admission.JobAnswers;
 import io.flomd.admission.Verdict;
 import io.flomd.engine.LeaseHandle;
 import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobVerdict;
 import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.wire.FlomMessage;
@@ -41,8 +42,9 @@ final class JobRequests {
             return;
         }
         Verdict refusal = new Admission(context.engine(), context.access(), context.leases()).ofJob(subject, message);
-        if (refusal != null) {
-            refuse.accept(encode(JobAnswer.refused(describe(refusal))));
+        JobAnswer early = refusal == null ? answers().beforeSubmitting(message) : JobAnswer.refused(describe(refusal));
+        if (early != null) {
+            refuse.accept(encode(early));
             return;
         }
         submit.accept(handle -> {
@@ -59,8 +61,11 @@ final class JobRequests {
     /** Returns the answer to the oldest message, which the engine has now applied. */
     byte[] answerNext(LeaseKey lease) {
         Pending asked = unanswered.remove();
-        JobAnswers answers = new JobAnswers(context.engine(), context.listener()::onTooManyJobs);
-        return encode(answers.to(lease, asked.message, asked.wallMillis));
+        return encode(answers().to(lease, asked.message, asked.wallMillis));
+    }
+
+    private JobAnswers answers() {
+        return new JobAnswers(context.engine(), context.listener()::onTooManyJobs);
     }
 
     private byte[] encode(JobAnswer answer) {
@@ -71,7 +76,8 @@ final class JobRequests {
     private byte[] encode(JobAnswer answer, @Nullable String holder) {
         LeaseReplyAttributes state =
                 new LeaseReplyAttributes(answer.verdict().word(), 0, answer.retryInMillis(), answer.reason());
+        String element = answer.verdict() == JobVerdict.PAUSED ? JobVerdict.PAUSED_ELEMENT : null;
         return encoder.encode(
-                FlomMessage.LockAnswer.FIRST, ReturnCode.OK, null, null, holder, state, 0, answer.warning());
+                FlomMessage.LockAnswer.FIRST, ReturnCode.OK, element, null, holder, state, 0, answer.warning());
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * What a caller of a scheduled job is told.
  *
  * @param reason a short ASCII text for the user
- * @param holder the client whose attempt the reason describes, or null
+ * @param holder the client whose attempt the reason describes, the operator's reason for a pause, or null
  * @param warning an ASCII text that the caller should show, or null
  * @param retryInMillis how soon a caller that is turned away may try again; 0 for never
  */

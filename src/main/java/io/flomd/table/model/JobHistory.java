@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
  * What the lock table remembers of a scheduled job. Times are milliseconds since the epoch. Immutable.
  *
  * @param runs the latest attempts, newest first. Only the first can be running
- * @param dropped for each length of period, the latest period of which an attempt was dropped from {@code runs}
+ * @param dropped for each length of period and each expression, the latest run of which an attempt was dropped from
+ *     {@code runs}
  * @param successMillis when the last successful attempt ended; 0 if there was none
  */
-public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List<RunId> dropped, long successMillis) {
+public record JobHistory(
+        ResourceName name, Calls calls, List<JobRun> runs, List<RunId> dropped, long successMillis, JobAgenda agenda) {
     public static final int MAX_RUNS = 20;
 
     /** A job is forgotten if nobody calls it for its overdue time and this much longer. */
@@ -52,7 +54,7 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
     }
 
     public static JobHistory empty(ResourceName name, long nowMillis) {
-        return new JobHistory(name, new Calls(nowMillis, nowMillis, null, 0), List.of(), List.of(), 0);
+        return new JobHistory(name, new Calls(nowMillis, nowMillis, null, 0), List.of(), List.of(), 0, JobAgenda.EMPTY);
     }
 
     /**
@@ -61,6 +63,12 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
      * @param keepsStated whether a stated overdue time outlasts calls that state none, as it does from table level 7 on
      */
     public JobHistory calledBy(JobMessage message, long nowMillis, boolean keepsStated) {
+        JobAgenda nextAgenda = agenda.calledBy(message, this, nowMillis);
+        if (message.schedule() != null) {
+            // The expression has its own deadlines. Those of a calendar period apply again if that is still called.
+            return new JobHistory(
+                    name, new Calls(calls.firstMillis, nowMillis, null, 0), runs, dropped, successMillis, nextAgenda);
+        }
         boolean states =
                 message.details().statesOverdue() || differsFromDefault(message.overdueMillis(), message.period());
         // A time that was stated for a monthly job would hide weeks of missed runs after a change to daily ones.
@@ -75,7 +83,35 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
                 message.period() == null ? calls.period : message.period(),
                 keepsTime ? calls.overdueMillis : message.overdueMillis());
         return new JobHistory(
-                name, keepsStated ? next.stated(states || wasStated) : next, runs, dropped, successMillis);
+                name, keepsStated ? next.stated(states || wasStated) : next, runs, dropped, successMillis, nextAgenda);
+    }
+
+    /** Notes a call that a pause has turned away. */
+    public JobHistory pausedAt(JobMessage message, JobPause pause, long nowMillis) {
+        return with(agenda.paused(message, this, pause.reason(), nowMillis));
+    }
+
+    public JobHistory with(JobAgenda next) {
+        return new JobHistory(name, calls, runs, dropped, successMillis, next);
+    }
+
+    /**
+     * Returns the run that a caller means. A day and the time that an expression has on that day are one run, which has
+     * the ID of its first attempt, so that hosts can change from one to the other.
+     */
+    public RunId runOf(JobMessage message) {
+        RunId id = message.run();
+        JobRun other = lastAttempt(id) != null
+                ? null
+                : latest(run -> run.outcome() != JobRun.Outcome.NOT_STARTED
+                        && (JobRun.isOnDay(id, run.id(), run.origin().period())
+                                || JobRun.isOnDay(run.id(), id, message.period())));
+        return other == null ? id : other.id();
+    }
+
+    @Nullable
+    RunId newestId() {
+        return runs.isEmpty() ? null : runs.get(0).id();
     }
 
     /**
@@ -94,10 +130,17 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
                 && oldest.outcome() != JobRun.Outcome.NOT_STARTED
                 && !oldest.id().isNamed()
                 && !mayHaveDropped(oldest.id(), run.startMillis())) {
-            gone.removeIf(id -> id.minutes() == oldest.id().minutes());
+            gone.removeIf(id -> id.isOfSameSeries(oldest.id()));
             gone.add(oldest.id());
         }
-        return new JobHistory(name, calls, List.copyOf(next), List.copyOf(gone), successMillis);
+        gone.removeIf(id -> id.isScheduled() && agenda.find(id.name()) == null);
+        return new JobHistory(
+                name,
+                calls,
+                List.copyOf(next),
+                List.copyOf(gone),
+                successMillis,
+                oldest == null ? agenda : agenda.within(next));
     }
 
     /**
@@ -120,7 +163,11 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
     }
 
     private boolean decidesRecentPeriod(JobRun run, long nowMillis) {
-        return isRecent(run, run.id().minutes(), nowMillis) && run.equals(outcome(run.id()));
+        WatchedSchedule watched = run.id().isScheduled() ? agenda.find(run.id().name()) : null;
+        return (watched == null
+                        ? isRecent(run, run.id().minutes(), nowMillis)
+                        : watched.current().equals(run.id()))
+                && run.equals(outcome(run.id()));
     }
 
     private static boolean isRecent(JobRun run, int periodMinutes, long nowMillis) {
@@ -128,13 +175,17 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
                 < Duration.ofMinutes(CURRENT_PERIODS * periodMinutes).toMillis();
     }
 
-    /** Whether this attempt decides the latest outcome for its length of period, and is recent enough to count. */
+    /** Whether this attempt decides the latest outcome for its expression or length of period, and still counts. */
     private boolean isCurrent(JobRun run, long nowMillis) {
         JobPeriod period = run.origin().period();
-        if (period == null || !isRecent(run, period.minutes(), nowMillis)) {
+        RunId time = run.origin().time();
+        boolean counts = time == null
+                ? period != null && isRecent(run, period.minutes(), nowMillis)
+                : agenda.watched(nowMillis).contains(agenda.find(time.name()));
+        if (!counts) {
             return false;
         }
-        JobRun last = latest(other -> !other.isRunning() && !other.origin().hasOtherLength(run.origin()));
+        JobRun last = latest(other -> !other.isRunning() && !other.origin().hasOtherSchedule(run.origin()));
         return last != null && run.equals(Objects.requireNonNullElse(success(last.id()), last));
     }
 
@@ -148,12 +199,9 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
             next.removeIf(run -> run.outcome() == after.outcome() && run.id().equals(after.id()));
         }
         next.set(next.indexOf(before), after);
-        return new JobHistory(
-                name,
-                calls,
-                List.copyOf(next),
-                dropped,
-                after.outcome() == JobRun.Outcome.SUCCEEDED ? after.endMillis() : successMillis);
+        return after.outcome() == JobRun.Outcome.SUCCEEDED
+                ? new JobHistory(name, calls, List.copyOf(next), dropped, after.endMillis(), agenda.succeeded(after))
+                : new JobHistory(name, calls, List.copyOf(next), dropped, successMillis, agenda);
     }
 
     /** Whether the records of this period may be gone. Periods from a time when all clocks were ahead do not count. */
@@ -206,7 +254,7 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
 
     /**
      * Whether the run that ended last has not succeeded, and nobody is trying it again. If several schedules share the
-     * name, this applies to each length of period.
+     * name, this applies to each expression and each length of period.
      */
     public boolean hasFailed(long nowMillis) {
         return failure(nowMillis) != null;
@@ -225,18 +273,23 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
         return success(run.id()) == null && (running == null || !running.id().equals(run.id()));
     }
 
+    /** Returns when the job is overdue unless something happens first; {@link Long#MAX_VALUE} for never. */
+    public long dueMillis(long nowMillis) {
+        return Math.min(periodDueMillis(), agenda.dueMillis(nowMillis));
+    }
+
     /**
-     * Returns when the job is overdue unless it succeeds first; {@link Long#MAX_VALUE} for never. The overdue time
-     * counts from the last success. If it is not stated and the job is not running, it counts from the first attempt of
-     * that run, so that a late retry cannot hide a missed period.
+     * Returns the deadline of a job without an expression. The overdue time counts from the last success or excused
+     * period. If it is not stated and the job is not running, it counts from the first attempt of that run, so that a
+     * late retry cannot hide a missed period.
      */
-    public long dueMillis() {
+    private long periodDueMillis() {
         if (calls.overdueMillis == 0) {
             return Long.MAX_VALUE;
         }
         long since = successMillis == 0 ? calls.firstMillis : successMillis;
         long begun = calls.isStated || running() != null ? 0 : lastSuccessfulStartMillis();
-        return (begun == 0 ? since : Math.min(since, begun)) + calls.overdueMillis;
+        return Math.max(begun == 0 ? since : Math.min(since, begun), agenda.excusedMillis()) + calls.overdueMillis;
     }
 
     /** Returns the latest time at which a run began that has since succeeded, or 0 if none is remembered. */
@@ -260,10 +313,12 @@ public record JobHistory(ResourceName name, Calls calls, List<JobRun> runs, List
     }
 
     public boolean isOverdue(long nowMillis) {
-        return nowMillis > dueMillis();
+        return nowMillis > dueMillis(nowMillis);
     }
 
     public boolean isExpired(long nowMillis) {
-        return running() == null && nowMillis - calls.lastMillis > calls.overdueMillis + EXPIRY.toMillis();
+        return running() == null
+                && nowMillis - calls.lastMillis > calls.overdueMillis + EXPIRY.toMillis()
+                && agenda.watched(nowMillis).isEmpty();
     }
 }

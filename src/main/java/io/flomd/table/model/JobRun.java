@@ -36,12 +36,16 @@ public record JobRun(
     /**
      * What tells apart the jobs and schedules that share a name. An unknown value matches every other.
      *
-     * @param period null if it is unknown, or the caller has only named its run
+     * @param period null if it is unknown, or the caller has an expression or has only named its run
      * @param program the {@linkplain io.flomd.resource.JobMessage.Details checksum} of the program; 0 if it is unknown
+     * @param time the time of the caller's cron expression, even if the run has a name; null if it has none
      */
-    public record Origin(@Nullable JobPeriod period, long program) {
+    public record Origin(
+            @Nullable JobPeriod period,
+            long program,
+            @Nullable RunId time) {
         /** The origin of every attempt that began below table level 7. */
-        public static final Origin UNKNOWN = new Origin(null, 0);
+        public static final Origin UNKNOWN = new Origin(null, 0, null);
 
         public boolean hasOtherProgram(Origin other) {
             return program != 0 && other.program != 0 && program != other.program;
@@ -51,7 +55,25 @@ public record JobRun(
             return period != null && other.period != null && !period.equals(other.period);
         }
 
-        public boolean hasOtherLength(Origin other) {
+        public boolean hasOtherExpression(Origin other) {
+            return time != null && other.time != null && !time.name().equals(other.time.name());
+        }
+
+        /** Whether the two have separate runs. A day and an expression that is due once a day do not. */
+        boolean hasOtherSchedule(Origin other) {
+            return hasOtherExpression(other)
+                    || hasOtherLength(other)
+                    || excludesPeriodOf(other)
+                    || other.excludesPeriodOf(this);
+        }
+
+        private boolean excludesPeriodOf(Origin other) {
+            return time != null
+                    && other.period != null
+                    && !(time.isDailyTime() && other.period.minutes() == JobPeriod.DAY);
+        }
+
+        private boolean hasOtherLength(Origin other) {
             return period != null && other.period != null && period.minutes() != other.period.minutes();
         }
     }
@@ -72,6 +94,19 @@ public record JobRun(
 
     public JobRun ended(Outcome how, int exitStatus, long atMillis) {
         return new JobRun(id, attempt, holder, origin, startMillis, Math.max(startMillis, atMillis), how, exitStatus);
+    }
+
+    /** Whether this attempt does the work that an expression has due at this time. */
+    boolean isFor(RunId time) {
+        return id.equals(time) || time.equals(origin.time) || isOnDay(time, id, origin.period);
+    }
+
+    /** Whether an expression that is due once a day has this time in this run of the period {@code day}. */
+    static boolean isOnDay(RunId time, RunId day, @Nullable JobPeriod period) {
+        return time.isDailyTime()
+                && day.minutes() == JobPeriod.DAY
+                && period != null
+                && period.boundaryOf(time.boundary()) == day.boundary();
     }
 
     public boolean isRunning() {

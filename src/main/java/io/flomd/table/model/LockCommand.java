@@ -20,6 +20,7 @@ public sealed interface LockCommand
                 LockCommand.RevokeSession,
                 LockCommand.RevokeLock,
                 LockCommand.ForgetJob,
+                LockCommand.PauseJobs,
                 LockCommand.EndDeadlock,
                 LockCommand.LoseNode,
                 LockCommand.LoseSessions,
@@ -272,6 +273,18 @@ public sealed interface LockCommand
     }
 
     /**
+     * Replaces the pause of a job or path. A pause that has already ended resumes the jobs. From table level 8 on.
+     *
+     * @param wallMillis the time of day of the server that received the order
+     */
+    record PauseJobs(JobPause pause, long nowMicros, long wallMillis) implements LockCommand {
+        @Override
+        public void accept(Handler handler) {
+            handler.onPauseJobs(this);
+        }
+    }
+
+    /**
      * Breaks a deadlock. The command takes effect only if the given request is part of a cycle in which the task of
      * every request is known.
      */
@@ -407,6 +420,8 @@ public sealed interface LockCommand
         void onRevokeLock(RevokeLock command);
 
         void onForgetJob(ForgetJob command);
+
+        void onPauseJobs(PauseJobs command);
 
         void onEndDeadlock(EndDeadlock command);
 

@@ -1,10 +1,13 @@
 package io.flomd.admin.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.flomd.cli.CommandRun;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
+import io.flomd.client.LockNotAcquiredException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.OncePer;
 import io.flomd.client.ServerAddress;
@@ -15,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -119,5 +124,64 @@ class JobHandlersTest {
                         .readTree(operator("--jobs", "--json").out())
                         .path("items"))
                 .isEqualTo(get("").path("items"));
+    }
+
+    @Test
+    void checkOfNamedJobsSelectsThemAndFailsForAnUnknownName() {
+        run("/db/good", "true");
+        run("/bad", "false");
+        assertThat(operator("--jobs", "--failing", "/db", "db/good")).isEqualTo(new CommandRun(0, "", ""));
+        CommandRun check = operator("--jobs", "--failing", "/db/good", "/d", "bad");
+        assertThat(check.out())
+                .containsPattern("/bad +failed")
+                .containsPattern("/d +unknown")
+                .hasLineCount(3);
+        assertThat(check.exitStatus()).isEqualTo(93);
+        assertThat(operator("--jobs", "/db", "--failing").exitStatus()).isEqualTo(99);
+    }
+
+    @Test
+    void pauseOfAPathSilencesItsJobsUntilTheyAreResumed() throws InterruptedException {
+        run("/db/vacuum", "true");
+        assertThat(operator("--pause", "/db", "--for", "2h", "--reason", "größere <Platten>")
+                        .out())
+                .contains("Paused /db (1 job) until");
+        int port = api.server.address().getPort();
+        String yearly = "--once-per=0 3 1 1 *";
+        assertThat(CommandRun.at(port, "-r/db/vacuum", yearly, "false")).isEqualTo(new CommandRun(92, "", ""));
+        assertThat(CommandRun.at(port, "-r/db/new", yearly, "--status=paused=0", "false"))
+                .isEqualTo(new CommandRun(0, "", ""));
+        try (FlomClient client = new FlomClient(ClientSettings.of(ServerAddress.tcp("127.0.0.1", port)))) {
+            LockRequest job = LockRequest.ofText("/db/java");
+            assertThat(client.runOnce(job, OncePer.period("day"), lock -> fail("it has run")))
+                    .isFalse();
+            assertThatExceptionOfType(LockNotAcquiredException.class)
+                    .isThrownBy(() -> client.runOnce(job, OncePer.runId("owed"), lock -> fail("it has run")))
+                    .withMessageContainingAll("is paused until", "größere <Platten>");
+        }
+        assertThat(operator("--show", "/db/vacuum").out())
+                .contains("once per 0 3 1 1 *: paused", "with /db: größere <Platten>")
+                .containsPattern("-01-01T03:00 +paused +größere <Platten>");
+        assertThat(operator("--jobs", "--failing")).isEqualTo(new CommandRun(0, "", ""));
+        assertThat(operator("--resume", "/db/vacuum").err()).contains("resume '/db' instead");
+        assertThat(operator("--resume", "/db").out()).contains("(3 jobs)");
+        assertThat(CommandRun.at(port, "-r/db/vacuum", yearly, "false").exitStatus())
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --pause=/a --reason=x            | requires --for
+            --pause=/a --for=1h              | requires --reason
+            --pause=/a --for=0 --reason=x    | 1s to 365d
+            --pause=/b --for=1h --reason=x   | no record of a job at or below
+            --resume=/a                      | is not paused
+            --resume=/a --for=1h             | --for has no effect
+            """)
+    void refusesAPauseThatWouldNotDoWhatItSays(String words, String reason) {
+        run("/a", "true");
+        CommandRun refused = operator(words.split(" "));
+        assertThat(refused.err()).contains(reason);
+        assertThat(refused.exitStatus()).isEqualTo(99);
     }
 }
