@@ -19,6 +19,7 @@ import scenarios_of_packages
 import scenarios_of_queued_jobs
 import scenarios_of_releases
 import scenarios_of_restarts
+import scenarios_of_schedules
 import scenarios_of_situations
 import scenarios_of_workers
 from service import PROJECT, Service
@@ -32,6 +33,7 @@ MODULES = (
     scenarios_of_outages,
     scenarios_of_jobs,
     scenarios_of_queued_jobs,
+    scenarios_of_schedules,
     scenarios,
     scenarios_of_languages,
     scenarios_of_packages,

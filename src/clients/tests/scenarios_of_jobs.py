@@ -339,6 +339,11 @@ def the_server_and_the_fake_refuse_the_same_jobs(stage: Stage) -> None:
     periods += " hour@:30 hour@1:00 hour@:60 15m@:14 15m@:15 day@ day@24:00 day@3:00 day@3 day@1:00@ minute@:01 week@su"
     periods += " week@Sunday week@sundays week@sun,23:00 week@sun, week@1 month@28,23:59 month@29 month@0 month@0,23:00"
     cases: list[Json] = [{"period": period} for period in ("", "2 hours", " day", "day\n", *periods.split())]
+    expressions = (
+        "0 3 * * Mon-FRI|00 3 */2 jan,12 7|0 3 * * sun-tue|0 3 * *|0 0 3 * * *|60 3 * * *|5/10 3 * * *|0 3 L * *"
+    )
+    expressions += "|*/0 3 * * *|0 22-2 * * *|0 3 1, * *|0 3 0 * *|0 3 * * 8|0 3 * * monday|0 3 * mon *|*"
+    cases += [{"period": expression} for expression in expressions.split("|")]
     cases += [{"run": run} for run in ("a b", "ä", "a\n", "a" * 100, "a" * 101, "._:/+=@-")]
     cases += [{"reason": reason} for reason in ("", " ", "a" * 200, "a" * 201)]
     cases += [{"name": ""}, {"name": f"{stage.name[1:]} a.b[2]"}, {"hold": 0}, {"hold": -1}]

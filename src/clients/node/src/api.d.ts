@@ -64,7 +64,7 @@ export interface JobOptions extends Pick<LockOptions, 'holdMs' | 'reason'> {
   runId?: string;
   /** How many failed or lost attempts at the run may precede that of this call: 0 (the default) to 100. */
   retries?: number;
-  /** The time from a success until the job is overdue. Defaults to one and a half periods. */
+  /** The time from a success until the job is overdue. By default, the period decides. */
   overdueAfterMs?: number;
   /**
    * How long a due run waits for its lock before that is a {@link LockBusyError}. Defaults to 60 seconds. If it is
@@ -143,7 +143,7 @@ export class Client {
    * period or a refused token. Other errors of flomd go to {@link JobOptions.onError}.
    *
    * @param name the name of the job and of its lock
-   * @param period a period such as `day`, `15m` or `day@20:00`
+   * @param period a cron expression such as `0 3 * * 1-5`, or a period such as `day` or `15m`
    */
   oncePer<T>(name: string, period: string, work: (lock: HeldLock) => T | PromiseLike<T>): Promise<T | undefined>;
   oncePer<T>(

@@ -19,7 +19,14 @@ class JobMessages {
   #began = clocks.monotonic();
   /** @type {{ lease: Lease, number: number } | undefined} the job's lock; a question before that needs no lease */
   lock;
-  /** @type {{ state?: string, run?: string, detail?: string, holder?: unknown, warning?: string }} the latest one */
+  /**
+   * The latest answer.
+   *
+   * @type {{
+   *   state?: string, run?: string, detail?: string, holder?: unknown, warning?: string, paused?: boolean,
+   *   leftMillis?: number,
+   * }}
+   */
   answer = {};
 
   /**

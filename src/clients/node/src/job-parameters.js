@@ -1,6 +1,7 @@
 'use strict';
 
 const { randomInt } = require('./builtins.js').crypto;
+const { changesAround, isExpression } = require('./cron.js');
 const { quote } = require('./errors.js');
 const { EARLY_MS } = require('./period.js');
 const { clocks, duration } = require('./time.js');
@@ -21,19 +22,21 @@ function jobParameters(name, period, { timezone, runId, retries = 0, overdueAfte
   if (runId !== undefined && typeof runId !== 'string') throw new TypeError(`runId must be a string, not ${runId}`);
   if (!(typeof period === 'string' || (period === null && runId !== undefined)))
     throw new TypeError(
-      `the period must be a string such as "day" or "15m", or null with a runId, not ${quote(period)}`,
+      `the period must be a string such as "0 3 * * *" or "day", or null with a runId, not ${quote(period)}`,
     );
   if (!(Number.isInteger(retries) && retries >= 0 && retries <= MAX_RETRIES))
     throw new RangeError(`retries must be an integer from 0 to ${MAX_RETRIES}, not ${retries}`);
   if (overdueAfterMs !== undefined && !(Number.isFinite(overdueAfterMs) && overdueAfterMs > 0))
     throw new RangeError(`overdueAfterMs must be a positive number, not ${overdueAfterMs}`);
+  const nowMs = clocks.wall();
   return {
     resource: name,
     period,
     runId,
     retries,
     overdueAfter: duration(overdueAfterMs),
-    began: localTime(clocks.wall(), timezone),
+    began: localTime(nowMs, timezone),
+    offsets: isExpression(period) ? offsetsAround(nowMs, timezone) : undefined,
     call: randomInt(2 ** 48 - 1),
   };
 }
@@ -45,10 +48,36 @@ function jobParameters(name, period, { timezone, runId, retries = 0, overdueAfte
  * @param {string | undefined} timeZone
  */
 function localTime(nowMs, timeZone) {
-  const text = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' }).format(nowMs + EARLY_MS);
-  const offset = text.split('GMT')[1] || '+00:00';
-  return new Date(nowMs - Date.parse(`1970-01-01T00:00:00${offset}`)).toISOString().replace('Z', offset);
+  return withOffset(nowMs, offsetsOf(timeZone)(nowMs + EARLY_MS));
+}
+
+/**
+ * Lists the time a year ago, and each change of the zone's offset until a year ahead.
+ *
+ * @param {number} nowMs
+ * @param {string | undefined} timeZone
+ */
+function offsetsAround(nowMs, timeZone) {
+  const offsetAt = offsetsOf(timeZone);
+  return changesAround(nowMs, offsetAt)
+    .map((ms) => withOffset(ms, offsetAt(ms)))
+    .join(',');
+}
+
+/** @param {string | undefined} timeZone */
+function offsetsOf(timeZone) {
+  const format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
+  return (/** @type {number} */ ms) => format.format(ms).split('GMT')[1] || '+00:00';
+}
+
+/**
+ * @param {number} ms
+ * @param {string} offset
+ */
+function withOffset(ms, offset) {
+  return new Date(ms - Date.parse(`1970-01-01T00:00:00${offset}`)).toISOString().replace('Z', offset);
 }
 
 exports.jobParameters = jobParameters;
 exports.localTime = localTime;
+exports.offsetsAround = offsetsAround;

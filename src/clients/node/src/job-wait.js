@@ -2,6 +2,7 @@
 
 const { clearTimeout, setTimeout } = require('./builtins.js').timers;
 const { UnavailableError, errorOf } = require('./errors.js');
+const { TRIGGER_MARGIN_MS } = require('./period.js');
 const { Deadline } = require('./time.js');
 
 /**
@@ -54,7 +55,13 @@ class JobWait {
 
   /** Returns whether the latest answer lets the call ask for the lock, or throws the error that ends the call. */
   isDue() {
-    const { state } = this.#messages.answer;
+    const { state, paused, leftMillis } = this.#messages.answer;
+    if (paused) return false;
+    if (leftMillis !== undefined) {
+      // Only the server knows when the period of a cron expression ends.
+      const end = new Deadline(leftMillis - TRIGGER_MARGIN_MS);
+      this.#periodLeftMs = () => end.remainingMs;
+    }
     this.#hasOnlyMetOverrun &&= state === 'overrun';
     if (state === 'overrun' && !this.refusal && this.#toleratesOverrun()) return true;
     if (state === 'late' && this.refusal) throw this.#busy(this.refusal);

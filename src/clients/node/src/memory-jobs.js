@@ -1,5 +1,6 @@
 'use strict';
 
+const { usualSpelling } = require('./cron.js');
 const { errorOf } = require('./errors.js');
 const { parsePeriod } = require('./period.js');
 
@@ -11,7 +12,7 @@ const { parsePeriod } = require('./period.js');
 
 const MAX_OVERDUE_MS = 1000 * 86_400_000;
 const PERIODS =
-  'minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;' +
+  'a cron expression with five fields, or minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;' +
   ' a beginning may follow, as in hour@:30, day@23:00, week@sun,23:00 or month@15 (up to 28)';
 
 /** The records of a FakeClient's scheduled jobs. It has no calendar: a period lasts until the test ends it. */
@@ -81,12 +82,13 @@ class MemoryJobs {
   /** @param {Message} message */
   #runOf({ period, runId, overdueAfter, call }) {
     const parsed = parsePeriod(period ?? '');
-    if (period !== null && !parsed) throw invalid('period', period, PERIODS);
+    const schedule = parsed ? `${parsed.minutes} min` : usualSpelling(period ?? '');
+    if (period !== null && !schedule) throw invalid('period', period, PERIODS);
     if (runId !== undefined && !/^[A-Za-z0-9._:/+=@-]{1,100}$/.test(runId))
       throw invalid('runId', runId, '1 to 100 ASCII letters, digits and the characters ._:/+=@-');
     if (overdueAfter && parseFloat(overdueAfter) > MAX_OVERDUE_MS)
       throw invalid('overdueAfter', overdueAfter, '1ms to 1000d');
-    return runId ?? `period ${this.#periodOfCall.get(call)} of ${parsed?.minutes} min`;
+    return runId ?? `period ${this.#periodOfCall.get(call)} of ${schedule}`;
   }
 }
 

@@ -102,5 +102,6 @@ function timeOf(text) {
 }
 
 exports.EARLY_MS = EARLY_MS;
+exports.TRIGGER_MARGIN_MS = TRIGGER_MARGIN_MS;
 exports.parsePeriod = parsePeriod;
 exports.timeInPeriod = timeInPeriod;

@@ -204,6 +204,8 @@ function lackOf(method, path, status, { held, type, parameter }) {
   }
   // The library sets these parameters itself, so their values are valid.
   if (parameter === 'kind' || parameter === 'owner') return `the server lacks the parameter '${parameter}'; ${UPGRADE}`;
+  if (parameter === 'offsets')
+    return 'the server cannot use a cron expression as a period; upgrade every server to flomd 2.0.0 or later';
   return undefined;
 }
 

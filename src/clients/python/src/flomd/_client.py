@@ -131,11 +131,12 @@ class Client:
 
         Args:
             name: The name of the job and of its lock.
-            period: A period such as ``"day"``, ``"15m"`` or ``"day@20:00"``. The server checks it at each call.
+            period: A cron expression such as ``"0 3 * * mon-fri"``, or a period such as ``"day"`` or ``"15m"``. The
+                server checks it at each call.
             timezone: The zone of the scheduler. Defaults to that of this process.
             run_id: Identifies the run instead of the period. A function receives the arguments of each call.
             retries: How many failed or lost attempts at the run may precede that of a call.
-            overdue_after: Seconds from a success until the job is overdue. Defaults to one and a half periods.
+            overdue_after: Seconds from a success until the job is overdue. By default, the period decides.
             wait: Seconds for which a due run waits for its lock before it raises LockBusyError. Defaults to 60. If it
                 is given, a call also waits for a run that is under way, and acts on its outcome.
         """

@@ -288,6 +288,8 @@ def _lack(method: str, path: str, status: int, answer: Json) -> str | None:
     # The library sets these parameters itself, so their values are valid.
     if (parameter := answer.get("parameter")) in ("kind", "owner"):
         return f"the server lacks the parameter '{parameter}'; {UPGRADE}"
+    if parameter == "offsets":
+        return "the server cannot use a cron expression as a period; upgrade every server to flomd 2.0.0 or later"
     return None
 
 

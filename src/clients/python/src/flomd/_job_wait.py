@@ -5,8 +5,9 @@ from __future__ import annotations
 from ._errors import LockBusyError, UnavailableError, error_of
 from ._job_messages import JobMessages, is_exiting
 from ._lock import Lock
+from ._period import TRIGGER_MARGIN
 from ._request import Request, Terms
-from ._support import Deadline
+from ._support import Deadline, log
 
 DEFAULT_WAIT = 60.0
 # After an outage, a question can overtake the report of an earlier run. A stated wait replaces this time.
@@ -39,7 +40,14 @@ class JobWait:
 
     def is_due(self) -> bool:
         """Return whether the latest answer lets the call ask for the lock, or raise the error that ends the call."""
-        state = self.messages.answer.get("state")
+        answer = self.messages.answer
+        state = answer.get("state")
+        if answer.get("paused"):
+            log.info("the job %s: %s", self.messages.label, answer["detail"])
+            return False
+        if "leftMillis" in answer:
+            # Only the server knows when the period of a cron expression ends.
+            self._period_left = Deadline(answer["leftMillis"] / 1000 - TRIGGER_MARGIN).remaining
         self._has_only_met_overrun &= state == "overrun"
         if state == "overrun" and not self.refusal and self._tolerates_overrun():
             return True

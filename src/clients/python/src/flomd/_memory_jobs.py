@@ -8,13 +8,15 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from ._cron import usual_spelling
 from ._errors import FlomdError, error_of
 from ._http import Json
 from ._period import parse_period
 
 MAX_OVERDUE_MS = 1000 * 86_400_000
 PERIODS = (
-    "minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;"
+    "a cron expression with five fields,"
+    " or minute, hour, day, week, month, or a time that divides an hour or a day, such as 15m or 6h;"
     " a beginning may follow, as in hour@:30, day@23:00, week@sun,23:00 or month@15 (up to 28)"
 )
 
@@ -76,13 +78,14 @@ class MemoryJobs:
 
     def _run_of(self, given: Json) -> str:
         period, run_id, overdue = parse_period(given["period"] or ""), given["runId"], given["overdueAfter"]
-        if given["period"] is not None and not period:
+        schedule = f"{period.minutes} min" if period else usual_spelling(given["period"] or "")
+        if given["period"] is not None and not schedule:
             raise invalid("period", given["period"], PERIODS)
         if run_id is not None and not re.fullmatch("[A-Za-z0-9._:/+=@-]{1,100}", run_id):
             raise invalid("runId", run_id, "1 to 100 ASCII letters, digits and the characters ._:/+=@-")
         if overdue and int(overdue.removesuffix("ms")) > MAX_OVERDUE_MS:
             raise invalid("overdueAfter", overdue, "1ms to 1000d")
-        return run_id or f"period {self._period_of_call[given['call']]} of {period and period.minutes} min"
+        return run_id or f"period {self._period_of_call[given['call']]} of {schedule}"
 
 
 def invalid(parameter: str, value: str, allowed: str) -> FlomdError:

@@ -9,6 +9,7 @@ import zoneinfo
 from collections.abc import Callable, Coroutine
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
+from ._cron import is_expression, offsets_around
 from ._decorators import is_async, require_eager
 from ._http import Json
 from ._job_call import JobCall
@@ -44,7 +45,9 @@ class OncePer:
         wait: float | None,
     ) -> None:
         if not (isinstance(period, str) or (period is None and run_id is not None)):
-            raise TypeError(f"period must be a string such as 'day' or '15m', or None with a run_id, not {period!r}")
+            raise TypeError(
+                f"period must be a string such as '0 3 * * *' or 'day', or None with a run_id, not {period!r}"
+            )
         if not (timezone is None or isinstance(timezone, (str, datetime.tzinfo))):
             raise TypeError(f"timezone must be a tzinfo or a name such as 'Europe/Rome', not {timezone!r}")
         if type(retries) is not int or not 0 <= retries <= MAX_RETRIES:
@@ -89,7 +92,9 @@ class OncePer:
 
     def _call(self, args: tuple[object, ...], kwargs: dict[str, object]) -> JobCall:
         run_id = _require_id(self._run_id(*args, **kwargs)) if callable(self._run_id) else self._run_id
-        parameters = {**self._job, "runId": run_id, "began": local_time(wall_clock(), self._zone)}
+        now = wall_clock()
+        offsets = offsets_around(now, self._zone) if is_expression(self._job["period"]) else None
+        parameters = {**self._job, "runId": run_id, "began": local_time(now, self._zone), "offsets": offsets}
         return JobCall(self._lock, self._wait, JobMessages(self._service(), parameters))
 
 

@@ -67,8 +67,7 @@ final class HttpJobCall {
         try {
             return Timetable.ofDebian(text).scheduleAt(beganMillis, instant -> offsetAt(instant, offsets));
         } catch (IllegalArgumentException e) {
-            throw ApiProblem.of(
-                    ProblemType.BAD_PARAMETER, "period", BoundedText.of(text), String.valueOf(e.getMessage()));
+            throw ApiProblem.of(ProblemType.BAD_PARAMETER, "period", BoundedText.of(text), "period " + e.getMessage());
         }
     }
 
@@ -110,13 +109,23 @@ final class HttpJobCall {
     /** Whether the call has outlasted its period. A named run has the length of one period. */
     boolean isLate() {
         if (schedule != null) {
-            return elapsedMillis >= schedule.millis(1) - (named == null ? beganMillis : schedule.millis(0));
+            return leftMillis(schedule) <= 0;
         }
         return period != null
                 && elapsedMillis
                         >= (named == null
                                 ? millisOf(period.endOf(minute)) - beganMillis
                                 : TimeUnit.MINUTES.toMillis(period.minutes()));
+    }
+
+    /** Returns how long the call may still wait if it has a cron expression, which its client cannot evaluate. */
+    @Nullable
+    Long leftMillis() {
+        return schedule == null ? null : Math.max(0, leftMillis(schedule));
+    }
+
+    private long leftMillis(JobSchedule times) {
+        return times.millis(1) - (named == null ? beganMillis : times.millis(0)) - elapsedMillis;
     }
 
     @Nullable

@@ -103,7 +103,8 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
                                 : answer.reason(),
                         answer.holder(),
                         LeaseResponses.both(answer.warning(), verdict == JobVerdict.STARTED ? call.advice() : null),
-                        null));
+                        null,
+                        call.leftMillis()));
     }
 
     /** Uses answers that a client needs no knowledge of pauses for: it skips a period, and fails for a run ID. */
@@ -114,6 +115,6 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
         return new ApiRoute.Reply(
                 HttpStatus.OK,
                 new LeaseModel.RunState(
-                        MeterNames.of(JobVerdict.RUNNING), message.run().toString(), detail, null, null, true));
+                        MeterNames.of(JobVerdict.RUNNING), message.run().toString(), detail, null, null, true, null));
     }
 }

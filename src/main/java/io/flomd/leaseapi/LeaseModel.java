@@ -140,6 +140,7 @@ final class LeaseModel {
      * @param run the name of the caller's period, or its run ID
      * @param holder the client whose attempt the detail describes
      * @param paused true if the state is running only because an operator has paused the job; otherwise absent
+     * @param leftMillis with a cron expression, the time until the call is late
      */
     record RunState(
             String state,
@@ -147,7 +148,8 @@ final class LeaseModel {
             String detail,
             @Nullable String holder,
             @Nullable String warning,
-            @Nullable Boolean paused) {}
+            @Nullable Boolean paused,
+            @Nullable Long leftMillis) {}
 
     record EndedLease(String session) {}
 

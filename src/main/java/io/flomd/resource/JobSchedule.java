@@ -108,7 +108,11 @@ public record JobSchedule(String expression, List<Time> times) {
         return text.toString();
     }
 
-    /** @throws IllegalArgumentException if the text is not a valid result of {@link #encode} */
+    /**
+     * Reads an encoded schedule.
+     *
+     * @throws IllegalArgumentException if the text is not a valid result of {@link #encode}
+     */
     public static JobSchedule decode(String text) {
         String[] parts = text.split(":", -1);
         if (!text.startsWith(PREFIX)) {

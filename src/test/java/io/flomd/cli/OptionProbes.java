@@ -210,7 +210,7 @@ final class OptionProbes {
         add(RELEASE, "=17 --reason=why", Scene.FREE, http("DELETE /api/v1/locks/17"));
         add(Options.NOW, " --release=17 --reason=why", Scene.FREE, http("&now=true"));
         add(Options.FORGET, "=old --reason=why", Scene.FREE, http("DELETE /api/v1/jobs/old"));
-        add(Options.PAUSE, "=old --for=1h --reason=why", Scene.FREE, http("PUT /api/v1/jobs/old/pause"));
+        add(Options.PAUSE, "=old --for=7m --reason=why", Scene.FREE, http("PUT /api/v1/jobs/old/pause"));
         add(Options.FOR, "=7m --pause=old --reason=why", Scene.FREE, http("for=7m"));
         add(Options.RESUME, "=old", Scene.FREE, http("DELETE /api/v1/jobs/old/pause"));
         add(CONSOLE, "", Scene.FREE, prints("/#token="));

@@ -17,6 +17,7 @@ import io.flomd.table.LockTable;
 import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.JobAnswer;
 import io.flomd.table.model.JobHistory;
+import io.flomd.table.model.JobPause;
 import io.flomd.table.model.LeaseCommand;
 import io.flomd.table.model.LeaseKey;
 import io.flomd.table.model.LeaseStatus;
@@ -113,6 +114,7 @@ final class ScheduledYear {
             if (now >= downUntil) {
                 uptime += STEP;
                 table.apply(new LockCommand.Tick(now * 1_000, uptime * 1_000, true));
+                pauseIfPlanned();
                 scrape();
             }
             Collections.shuffle(active, random);
@@ -129,9 +131,16 @@ final class ScheduledYear {
         table = LockTable.restore(table.segments());
     }
 
+    private void pauseIfPlanned() {
+        Long start = plan.pauses.floor(now);
+        if (start != null && now < start + HOUR && table.jobs().pauses().of(JOB, now) == null) {
+            table.apply(new LockCommand.PauseJobs(new JobPause(JOB, start + 12 * HOUR, "holiday"), now * 1_000, now));
+        }
+    }
+
     private void scrape() {
         JobHistory job = table.jobs().find(JOB, now);
-        if (job != null && (job.hasFailed(now) || job.isOverdue(now))) {
+        if (job != null && table.jobs().statusOf(job, now).needsAttention()) {
             alerts.add(now);
         }
     }
@@ -186,6 +195,7 @@ final class ScheduledYear {
                 workEnd = now + random.nextLong(1, 8 * MINUTE);
                 return false;
             }
+            work.pausedCalls += verdict == JobVerdict.PAUSED ? 1 : 0;
             return (!isOpen(verdict) || now >= deadline) && exit(verdict == JobVerdict.SUCCEEDED);
         }
 
@@ -219,6 +229,7 @@ final class ScheduledYear {
                         rules == Rules.OLD_COMMAND ? 0 : Interruption.by("TERM").statusOfJob(0));
             }
             work.finishes++;
+            work.finishedAt = now;
             return report(Interruption.NONE.statusOfJob(0));
         }
 

@@ -8,6 +8,7 @@ import io.flomd.client.ScheduledYear.Rules;
 import io.flomd.resource.JobPeriod;
 import io.flomd.testing.Seeds;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalTime;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ScheduledYearTest {
@@ -44,6 +46,51 @@ class ScheduledYearTest {
             System.out.printf(
                     "%s at %s: %d of %d periods succeeded, with %d restarts and %d deaths%n",
                     period, at, successes, plan.works.size(), year.restarts, year.deaths);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"03:00", "23:55"})
+    void weekdayJobAlertsForEveryMissedRunAndForNoHealthyOne(LocalTime at) {
+        Seeds.checkEach(1, random -> {
+            YearPlan plan = YearPlan.weekdays(random, at);
+            ScheduledYear year = new ScheduledYear(random, plan, Rules.CURRENT).run();
+            assertThat(year.falseSuccesses).as("false successes").isZero();
+            int missed = 0;
+            int holidays = 0;
+            boolean isOwed = false;
+            for (long time : plan.due
+                    .headMap(YearPlan.START + YearPlan.YEAR - 2 * YearPlan.HOUR)
+                    .keySet()) {
+                YearPlan.Work work = plan.due.get(time);
+                long next = plan.due.higherKey(time);
+                String name = "the run at " + Instant.ofEpochMilli(time);
+                assertThat(work.starts)
+                        .as(name)
+                        .isLessThanOrEqualTo(plan.pauses.contains(time - YearPlan.HOUR) ? 0 : 1);
+                if (work.finishes > 0) {
+                    // The alert for an earlier run lasts until this one has succeeded.
+                    assertThat(year.alerts.subSet(isOwed ? work.finishedAt + 1 : time, next))
+                            .as(name)
+                            .isEmpty();
+                    isOwed = false;
+                } else if (work.pausedCalls > 0) {
+                    holidays++;
+                    assertThat(isOwed || year.alerts.subSet(time, next).isEmpty())
+                            .as(name)
+                            .isTrue();
+                } else {
+                    missed++;
+                    isOwed = true;
+                    assertThat(year.alerts.subSet(time, time + 12 * YearPlan.HOUR))
+                            .as(name)
+                            .isNotEmpty();
+                }
+            }
+            assertThat(new int[] {missed, holidays}).doesNotContain(0);
+            System.out.printf(
+                    "weekdays at %s: %d runs, %d missed or failed, %d holidays%n",
+                    at, plan.due.size(), missed, holidays);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.flomd.client;
 
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -9,8 +10,11 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,10 @@ final class YearPlan {
 
         int starts;
         int finishes;
+        long finishedAt;
+
+        /** How many callers a pause has turned away. */
+        int pausedCalls;
 
         /** How many callers have exited with a warning or a status other than 0. */
         int reports;
@@ -56,6 +64,12 @@ final class YearPlan {
 
     final Map<String, Work> works = new TreeMap<>();
     final List<Call> calls = new ArrayList<>();
+
+    /** The times at which an operator pauses the job for half a day. */
+    final NavigableSet<Long> pauses = new TreeSet<>();
+
+    /** The work of each time at which an expression is due, whether or not anybody calls it. */
+    final NavigableMap<Long, Work> due = new TreeMap<>();
 
     /**
      * Five hosts in two zones have skewed clocks, and a sixth is a year ahead.
@@ -77,6 +91,38 @@ final class YearPlan {
                 work.firstCall = Math.min(work.firstCall, clock - skew);
                 plan.calls.add(
                         new Call(host, once, clock - skew, host == WRONG_HOST ? clock + YEAR : clock, work, false));
+            }
+        }
+        return plan;
+    }
+
+    /**
+     * Three hosts call a job at this time from Monday to Friday, often up to 40 minutes late. About one day in 20 is a
+     * holiday with a pause, and on as many days no host calls.
+     */
+    static YearPlan weekdays(Random random, LocalTime at) {
+        YearPlan plan = new YearPlan();
+        OncePer once = OncePer.period(at.getMinute() + " " + at.getHour() + " * * 1-5");
+        for (int day = 0; day < DAYS + 4; day++) {
+            LocalDate date = FIRST_DAY.plusDays(day);
+            if (date.getDayOfWeek().compareTo(DayOfWeek.FRIDAY) > 0) {
+                continue;
+            }
+            long time = date.atTime(at).atZone(BERLIN).toInstant().toEpochMilli();
+            Work work = plan.work(BACKUP, date);
+            plan.due.put(time, work);
+            // The server learns of the job from its first call, so the first days are ordinary.
+            int fate = day < 7 ? 2 : random.nextInt(20);
+            if (fate == 0) {
+                plan.pauses.add(time - HOUR);
+            }
+            for (int host = 0; fate != 1 && day < DAYS && host < 3; host++) {
+                plan.add(
+                        host,
+                        once,
+                        time + random.nextLong(-2_000, random.nextBoolean() ? 2_000 : 40 * MINUTE),
+                        work,
+                        false);
             }
         }
         return plan;

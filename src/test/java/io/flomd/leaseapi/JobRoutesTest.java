@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.admin.api.ApiServer;
 import io.flomd.admin.api.ApiServer.Answer;
+import io.flomd.resource.JobMessage;
+import io.flomd.resource.ResourceName;
+import io.flomd.resource.RunId;
+import io.flomd.table.JobPauses;
+import io.flomd.table.model.JobPause;
+import io.flomd.table.model.LeaseCommand;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LockCommand;
 import io.flomd.table.model.LockLimits;
 import io.flomd.table.model.TableLimit;
 import java.time.Duration;
@@ -139,6 +147,9 @@ class JobRoutesTest {
     void givesNamedRunTheLengthOfOnePeriod() {
         assertThat(state(anna, "check", call + "&period=minute&elapsed=59s")).isEqualTo("due");
         assertThat(state(anna, "check", call + "&period=minute&elapsed=60s")).isEqualTo("late");
+        assertThat(text(ask(anna, "check", call + "&period=*+*+*+*+*&elapsed=59s"), "leftMillis"))
+                .isEqualTo("1000");
+        assertThat(state(anna, "check", call + "&period=*+*+*+*+*&elapsed=60s")).isEqualTo("late");
     }
 
     @ParameterizedTest
@@ -170,6 +181,41 @@ class JobRoutesTest {
     void appliesAccessRulesToQuestions(String step) {
         assertThat(ask(anna, step, call.replace("/job", "/forbidden")).status()).isEqualTo(403);
         assertThat(server.seen).contains("denied /forbidden");
+    }
+
+    @Test
+    void deniesTheRecordOfAForbiddenNameToItsTwin() {
+        server.server.engine.submit(time -> new LeaseCommand.TellJob(
+                new LeaseKey(1 << 8, 1),
+                time,
+                now.toEpochMilli(),
+                new JobMessage(
+                        JobMessage.Step.CHECK,
+                        ResourceName.of("/forbidden"),
+                        null,
+                        RunId.named("a"),
+                        1,
+                        now.toEpochMilli(),
+                        0,
+                        0,
+                        0)));
+        assertThat(ask(anna, "check", call.replace("/job", "forbidden")).status())
+                .isEqualTo(403);
+        assertThat(server.seen).contains("denied /forbidden");
+    }
+
+    @Test
+    void refusesAndCountsPauseBeyondTheLimit() {
+        ask(anna, "check", call);
+        for (int i = 0; i < JobPauses.MAX_PAUSES; i++) {
+            JobPause pause = new JobPause(
+                    ResourceName.of("/p" + i), now.plus(Duration.ofDays(1)).toEpochMilli(), "x");
+            server.server.engine.submit(time -> new LockCommand.PauseJobs(pause, time, 0));
+        }
+        assertThat(server.askAsOperator("PUT", "/api/v1/jobs/job/pause?for=1h&reason=x")
+                        .status())
+                .isEqualTo(429);
+        assertThat(server.seen).containsOnlyOnce("too many jobs");
     }
 
     @Test
