@@ -27,9 +27,9 @@ final class JobRules {
                     + " and the server's " + Instant.ofEpochSecond(nowMillis / 1_000) + "; they may differ by at most "
                     + TimeWithUnit.of(allowed);
         }
-        return JobHistory.isInFuture(message.run(), nowMillis)
-                ? "the period " + message.run() + " has not begun"
-                : null;
+        JobSchedule schedule = message.schedule();
+        RunId period = schedule == null ? message.run() : schedule.run(0);
+        return JobHistory.isInFuture(period, nowMillis) ? "the period " + period + " has not begun" : null;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.flomd.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.cli.CommandRun;
 import io.flomd.network.RunningProcess;
 import io.flomd.observability.LockServiceHealth;
 import io.flomd.server.FlomServer;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,6 +71,7 @@ class PrometheusIT {
                         InetAddress.getLoopbackAddress(),
                         service.getBean(FlomServer.class).port()),
                 URI.create(http("")));
+        runJobsInEveryState(service.getBean(FlomServer.class).port());
         port = FreePorts.one();
         Files.writeString(directory.resolve("prometheus.yml"), """
                 global: {scrape_interval: 1s}
@@ -88,6 +91,15 @@ class PrometheusIT {
                         "--storage.tsdb.path=" + directory.resolve("data"),
                         "--web.listen-address=127.0.0.1:" + port));
         prometheus.await("that it is ready", LIMIT, line -> line.contains("ready to receive web requests"));
+    }
+
+    private void runJobsInEveryState(int lockPort) {
+        CommandRun.at(lockPort, "-r/failed", "--run-id=a", "false");
+        CommandRun.at(lockPort, "-r/overdue", "--run-id=a", "--overdue-after=1ms", "true");
+        Map<String, String> operator = Map.of("FLOM_SHOW_URL", http(""), "FLOM_TOKEN", BackgroundTraffic.TOKEN);
+        CommandRun pause =
+                CommandRun.in(Path.of("/nonexistent"), operator, "--pause=/failed", "--for=1h", "--reason=test");
+        assertThat(pause.exitStatus()).as(pause.err()).isZero();
     }
 
     @AfterAll

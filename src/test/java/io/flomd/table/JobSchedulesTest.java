@@ -101,6 +101,18 @@ class JobSchedulesTest {
     }
 
     @Test
+    void statedOverdueTimeAlsoCountsFromASuccessThatCameAfterTheNextTime() {
+        JobCalls.Call slow = calls.at("11T03:00").call(AT_3);
+        slow.statedMillis = Duration.ofHours(50).toMillis();
+        slow.begin();
+        calls.at("12T03:00").call(AT_3).run(0);
+        calls.at("12T09:00");
+        slow.end(0);
+        assertThat(alertAt("14T11:00")).isEqualTo("ok");
+        assertThat(alertAt("14T11:01")).isEqualTo("overdue");
+    }
+
+    @Test
     void hostsInTwoZonesShareARunWhichIsInTimeIfTheLastOneCallsIt() {
         succeed("11T03:00", AT_3);
         JobCalls.Call west = calls.at("11T08:00").call(AT_3);

@@ -89,11 +89,14 @@ public record JobAgenda(List<WatchedSchedule> schedules, List<JobGap> gaps, long
     /** Notes a success. That of a run with only a name makes up for the current run of every expression. */
     JobAgenda succeeded(JobRun run) {
         JobAgenda next = this;
-        boolean hasOnlyName = run.origin().period() == null && run.origin().time() == null;
+        RunId time = run.origin().time();
+        boolean hasOnlyName = run.origin().period() == null && time == null;
         for (WatchedSchedule one : schedules) {
             if (run.isFor(one.current())
                     || (hasOnlyName && run.startMillis() >= one.schedule().millis(0))) {
                 next = next.with(one, one.settled(run.endMillis()));
+            } else if (time != null && time.name().equals(one.schedule().key())) {
+                next = next.with(one, one.succeededLate(run.endMillis()));
             }
         }
         return next;

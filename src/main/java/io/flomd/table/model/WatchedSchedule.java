@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastMillis when it was last called
  * @param statedMillis the overdue time that a user has chosen, or 0
  * @param settledMillis when a run last succeeded or was excused; at first, the time of the first call
- * @param owedMillis when the oldest run since then had to succeed; 0 if the current run has succeeded or is excused
+ * @param owedMillis when the oldest run that is still owed has to succeed; 0 if the current run has succeeded or is
+ *     excused
  */
 public record WatchedSchedule(
         JobSchedule schedule,
@@ -57,6 +58,11 @@ public record WatchedSchedule(
     /** Notes that the current run has succeeded or is excused. */
     WatchedSchedule settled(long atMillis) {
         return new WatchedSchedule(schedule, program, firstMillis, lastMillis, statedMillis, atMillis, 0);
+    }
+
+    /** Notes the success of an earlier run. It counts only for a stated overdue time. */
+    WatchedSchedule succeededLate(long atMillis) {
+        return new WatchedSchedule(schedule, program, firstMillis, lastMillis, statedMillis, atMillis, owedMillis);
     }
 
     RunId current() {
