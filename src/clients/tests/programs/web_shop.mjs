@@ -45,6 +45,7 @@ function answer(path = '') {
   return page === 'consumed' ? String(consumed) : 'ok';
 }
 
-createServer(async (request, response) => {
+// Closing an idle connection would race with the test's next request on it.
+createServer({ keepAliveTimeout: 0 }, async (request, response) => {
   response.end(await withConnection(() => answer(request.url)).catch(String));
 }).listen(Number(process.argv[3]), '127.0.0.1');

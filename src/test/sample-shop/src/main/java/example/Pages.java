@@ -2,6 +2,8 @@ package example;
 
 import io.flomd.client.FlomException;
 import io.flomd.spring.Locked;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.stereotype.Service;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -29,9 +31,7 @@ class Pages {
         }
 
         @Locked("/queue/#{#id}")
-        public void handleQueued(int id) throws InterruptedException {
-            Thread.sleep(250);
-        }
+        public void handleQueued(int id) {}
     }
 
     Pages(Items items, Stock stock, Worker worker) {
@@ -64,17 +64,17 @@ class Pages {
 
     @GetMapping("/subscribe/{id}")
     String subscribe() {
-        new Thread(() -> {
-                    while (!Thread.currentThread().isInterrupted()) {
-                        try {
-                            worker.handleQueued(messages.incrementAndGet());
-                        } catch (FlomException | InterruptedException e) {
-                            failed.incrementAndGet();
-                        }
-                    }
-                })
-                .start();
+        Executors.newSingleThreadScheduledExecutor()
+                .scheduleWithFixedDelay(this::handleNext, 0, 250, TimeUnit.MILLISECONDS);
         return "ok";
+    }
+
+    private void handleNext() {
+        try {
+            worker.handleQueued(messages.incrementAndGet());
+        } catch (FlomException e) {
+            failed.incrementAndGet();
+        }
     }
 
     @GetMapping("/failed/{id}")
