@@ -34,6 +34,7 @@ class Play:
         self._numbers = itertools.count(1)
         self._number = next(self._numbers)
         self._other: Json = {}
+        self._other_ttl = 600
 
     def verify(self) -> None:
         row = self._row
@@ -135,6 +136,12 @@ class Play:
     def earlier_begins(self) -> None:
         self._begin(None, EARLIER)
 
+    def earlier_dies(self) -> None:
+        """Return when the holder counts as silent. Its lease then lasts longer than a late report may take."""
+        self._other_ttl = 15
+        self.earlier_begins()
+        time.sleep(self._other_ttl / 3 + 0.5)
+
     def other_succeeds(self) -> None:
         self._end(0)
 
@@ -157,7 +164,7 @@ class Play:
         return self._service.request(method, f"/api/v1/lease/{path}", body, self._secret).get("state")
 
     def _lock(self, poll: str) -> object:
-        body = {"resource": self._name, "ttl": "10m", "name": "the other", "wait": "10m", "poll": poll}
+        body = {"resource": self._name, "ttl": f"{self._other_ttl}s", "name": "the other", "wait": "10m", "poll": poll}
         return self._send("PUT", f"locks/{self._number}", body)
 
     def _begin(self, run_id: str | None, ago: timedelta) -> None:
@@ -213,6 +220,11 @@ class FakePlay(Play):
     def earlier_begins(self) -> None:
         self.other_begins()
         self._fake("next_period")
+
+    def earlier_dies(self) -> None:
+        self.earlier_begins()
+        self.revoke()
+        eventually("the end of the other", lambda: self._other_call and self._other_call.outcome)
 
     def _record(self) -> list[str]:
         return self._fake("outcomes").split()

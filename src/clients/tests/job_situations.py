@@ -84,6 +84,7 @@ SITUATIONS = [
     Situation("earlier period still going", "earlier_begins call", [JOB_FAILED], ["running"]),
     Situation("earlier period outlasts the wait", "earlier_begins call", [JOB_FAILED], ["running"], wait=3),
     Situation("earlier period ends in the wait", f"earlier_begins {FOLLOWS}", [RAN], ["succeeded"] * 2, wait=LONG),
+    Situation("holder of the earlier period has died", f"earlier_dies {RUNS}", [RAN], ["lost", "succeeded"]),
     Situation("next period", f"earlier_begins other_succeeds {RUNS}", [RAN], ["succeeded", "succeeded"]),
     Situation("hold nearly used up", "call works nearly_use_up_hold returns", [RAN], ["succeeded"], hold=HOLD),
     Situation("hold exceeded", "call works", [LOST], ["failed"], hold=HOLD),

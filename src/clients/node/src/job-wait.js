@@ -120,9 +120,16 @@ class JobWait {
     return (this.#isAnswered = true);
   }
 
-  /** A run that has begun while this call was queued is just another holder of the lock. */
+  /**
+   * A run that has begun while this call was queued is just another holder of the lock. So is one whose holder has
+   * fallen silent, because its lease may be about to expire.
+   */
   #toleratesOverrun() {
-    return !this.#hasOnlyMetOverrun || this.#waitedMs < (this.#statedMs ?? LATE_REPORT_MS);
+    return (
+      !this.#hasOnlyMetOverrun ||
+      this.#waitedMs < (this.#statedMs ?? LATE_REPORT_MS) ||
+      'silent' in this.#messages.answer
+    );
   }
 
   /** @param {LockBusyError} refusal */
@@ -131,7 +138,7 @@ class JobWait {
     const why =
       answer.state === 'running'
         ? `is under way, and ${refusal.message}; a call without a stated wait would skip`
-        : `could not start, because ${refusal.message}`;
+        : `could not start, because ${refusal.message}; set waitMs to wait longer`;
     const Kind = /** @type {typeof LockBusyError} */ (refusal.constructor);
     return new Kind(`${subject}: the run for ${answer.run} ${why}`, refusal);
   }

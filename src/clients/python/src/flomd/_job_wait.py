@@ -99,16 +99,19 @@ class JobWait:
         return True
 
     def _tolerates_overrun(self) -> bool:
-        """A run that has begun while this call was queued is just another holder of the lock."""
+        """A run that has begun while this call was queued is just another holder of the lock.
+
+        So is one whose holder has fallen silent, because its lease may be about to expire.
+        """
         limit = LATE_REPORT_TIME if self._stated is None else self._stated
-        return not self._has_only_met_overrun or self._waited < limit
+        return not self._has_only_met_overrun or self._waited < limit or "silent" in self.messages.answer
 
     def _busy(self, refusal: LockBusyError) -> LockBusyError:
         subject = f"the job {self.messages.label}: the run for {self.messages.answer['run']}"
         if self.messages.answer["state"] == "running":
             message = f"{subject} is under way, and {refusal}; a call without a stated wait would skip"
         else:
-            message = f"{subject} could not start, because {refusal}"
+            message = f"{subject} could not start, because {refusal}; set wait to wait longer"
         return type(refusal)(message, refusal._problem)
 
 

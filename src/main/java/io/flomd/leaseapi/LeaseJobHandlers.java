@@ -104,7 +104,8 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
                         answer.holder(),
                         LeaseResponses.both(answer.warning(), verdict == JobVerdict.STARTED ? call.advice() : null),
                         null,
-                        call.leftMillis()));
+                        call.leftMillis(),
+                        verdict == JobVerdict.OVERRUN && answer.retryInMillis() > 0 ? true : null));
     }
 
     /** Uses answers that a client needs no knowledge of pauses for: it skips a period, and fails for a run ID. */
@@ -115,6 +116,13 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
         return new ApiRoute.Reply(
                 HttpStatus.OK,
                 new LeaseModel.RunState(
-                        MeterNames.of(JobVerdict.RUNNING), message.run().toString(), detail, null, null, true, null));
+                        MeterNames.of(JobVerdict.RUNNING),
+                        message.run().toString(),
+                        detail,
+                        null,
+                        null,
+                        true,
+                        null,
+                        null));
     }
 }

@@ -141,6 +141,7 @@ final class LeaseModel {
      * @param holder the client whose attempt the detail describes
      * @param paused true if the state is running only because an operator has paused the job; otherwise absent
      * @param leftMillis with a cron expression, the time until the call is late
+     * @param silent true if the holder of the earlier run may be dead, so that a caller should wait; otherwise absent
      */
     record RunState(
             String state,
@@ -149,7 +150,8 @@ final class LeaseModel {
             @Nullable String holder,
             @Nullable String warning,
             @Nullable Boolean paused,
-            @Nullable Long leftMillis) {}
+            @Nullable Long leftMillis,
+            @Nullable Boolean silent) {}
 
     record EndedLease(String session) {}
 
