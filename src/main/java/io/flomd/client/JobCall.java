@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -328,6 +329,10 @@ public final class JobCall {
             lock.acquire(
                     wait.isLimited() ? request.waitingAtMost(Duration.ofMillis(wait.forLockMillis())) : request,
                     skipsRunUnderWay ? new ServerWait(serverWait().rule.watchedBy(watch)) : serverWait());
+            if (skipsRunUnderWay && client.isShuttingDown) {
+                releaseUnused(lock);
+                throw cancelledByShutdown();
+            }
             return true;
         } catch (FlomException refusal) {
             if (wait.isOver() && !wait.isPeriodOver() && client.calls.failover.outage() != null) {
@@ -339,12 +344,20 @@ public final class JobCall {
         }
     }
 
+    /** A job that began now would be cut off, and its failure would use up the period. */
+    private CancellationException cancelledByShutdown() {
+        return new CancellationException(
+                subject() + "the application is shutting down, so the call has left the queue; " + state);
+    }
+
     /** Throws the refusal, unless the run was settled meanwhile and somebody else holds the lock now. */
     private void requireSettled(FlomException refusal) throws InterruptedException {
         if (!(refusal instanceof LockNotAcquiredException busy && busy.isConflict())) {
             throw refusal;
         } else if (isDue()) {
-            throw busy.adding("; " + state);
+            throw busy instanceof DeadlockException
+                    ? busy
+                    : busy.adding("; " + state + (skipsRunUnderWay ? "; set waitFor to wait longer" : ""));
         }
     }
 
@@ -354,7 +367,7 @@ public final class JobCall {
         return answer == JobVerdict.HOST_WAITS ? ask(Step.CHECK, wait.forServerMillis()) : answer;
     }
 
-    /** Withdraws the waiting request as soon as another caller has begun an attempt. */
+    /** Withdraws the waiting request as soon as another caller has begun an attempt, or a shutdown begins. */
     private final class RunWatch implements LongSupplier {
         private long pauseMillis = FIRST_ATTEMPT_CHECK_MILLIS;
         private long nextNanos = System.nanoTime() + Times.nanosOfMillis(pauseMillis);
@@ -367,6 +380,8 @@ public final class JobCall {
                 hasLeft = answer != null && isSettled(verdictOf(answer));
                 if (hasLeft) {
                     throw busy();
+                } else if (client.isShuttingDown) {
+                    throw cancelledByShutdown();
                 }
                 pauseMillis = Math.min(2 * pauseMillis, LAST_ATTEMPT_CHECK_MILLIS);
                 nextNanos = System.nanoTime() + Times.nanosOfMillis(pauseMillis);

@@ -95,7 +95,8 @@ public final class JobLocks {
 
     /**
      * Makes every call that waits for a server fail once the outage is 10 seconds old, unless the client holds a lock.
-     * Requests that a server has queued, releases and the reports of scheduled jobs continue.
+     * A scheduled job without a stated wait leaves its queue. Other requests that a server has queued, releases and the
+     * reports of scheduled jobs continue.
      */
     public static void beginShutdown(FlomClient client) {
         client.beginShutdown();

@@ -19,6 +19,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -87,9 +88,16 @@ final class LockedInterceptor implements MethodInterceptor {
                 (asked, wait) -> Objects.requireNonNull(select(client, locked, asked, wait)));
         JobCall.Scope scope = job.enter();
         try (scope) {
-            return await(job::begin, request)
+            return await(() -> begin(job), request)
                     ? proceed(call, client, locked, request, job.running(), job)
                     : locked.skipped();
+        }
+    }
+
+    private boolean begin(ScheduledCall job) throws InterruptedException {
+        SpareThread spare = new SpareThread(beans.getBeanProvider(ThreadPoolTaskScheduler.class));
+        try (spare) {
+            return job.begin();
         }
     }
 
