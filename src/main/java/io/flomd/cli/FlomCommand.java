@@ -187,7 +187,7 @@ public final class FlomCommand {
                 .run();
     }
 
-    private void printNameHints(CommandSettings settings) {
+    private void printNameHints(CommandSettings settings) throws CommandFailure {
         boolean asksForElements = settings.line.has(Options.ELEMENT)
                 || settings.line.has(Options.RESOURCE_QUANTITY)
                 || settings.resourceQuantity > 1;

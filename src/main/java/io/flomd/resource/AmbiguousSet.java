@@ -33,14 +33,14 @@ public final class AmbiguousSet {
      * returns 0.
      */
     public static int elements(ResourceName name) {
-        if (name.type() != ResourceType.SET) {
-            return 0;
-        }
-        String[] elements = name.text().split("\\.", -1);
-        String last = elements[elements.length - 1].toLowerCase(Locale.ROOT);
-        boolean isMeant = elements.length > 2
-                && !ENDINGS.contains(last)
-                && !BEGINNINGS.contains(elements[0].toLowerCase(Locale.ROOT));
-        return isMeant ? 0 : elements.length;
+        int elements = name.type() == ResourceType.SET ? name.text().split("\\.", -1).length : 0;
+        return elements == 2 || looksLikeFileOrHost(name) ? elements : 0;
+    }
+
+    /** Whether the name is a set that ends like the name of a file or host, or begins like that of a class. */
+    public static boolean looksLikeFileOrHost(ResourceName name) {
+        String[] elements = name.text().toLowerCase(Locale.ROOT).split("\\.", -1);
+        return name.type() == ResourceType.SET
+                && (ENDINGS.contains(elements[elements.length - 1]) || BEGINNINGS.contains(elements[0]));
     }
 }

@@ -97,19 +97,21 @@ class NameHintsTest {
     @ValueSource(
             strings = {
                 "backup.lock",
-                "a.b",
                 "db1.example.com",
                 "nightly.job.sh",
                 "com.example.ReportJob",
                 "IO.flomd.Server",
                 "a.b.SH",
             })
-    void warnsThatNameWithDotsIsAResourceSetRatherThanASingleLock(String set) {
+    void refusesASetThatLooksLikeAFileOrHost(String set) {
         int elements = set.split("\\.").length;
-        assertThat(SetHint.of(set, false))
-                .isEqualTo("flom: '" + set + "' is a set of " + elements + " elements: " + elements
-                        + " commands run at once, each with an element as its last argument; -r /" + set
-                        + " is a single lock (--name-hint=no hides this line)");
+        assertThat(CommandRun.of("--quiet", "-r", set, "--", "echo", "ran"))
+                .isEqualTo(new CommandRun(
+                        99,
+                        "",
+                        "flom: '" + set + "' would be a set of " + elements + " elements, so " + elements
+                                + " commands could run at once; use -r /" + set
+                                + " for a single lock, or add -q 1 if you mean a set\n"));
     }
 
     @ParameterizedTest
@@ -117,7 +119,7 @@ class NameHintsTest {
         "emulator-5554.emulator-5556, emulator5554.emulator5556",
         "pixel_6.pixel_7.pixel_7a, pixel6.pixel7.pixel7a"
     })
-    void warnsThatElementsOfResourceSetCannotContainHyphensOrUnderscores(String name, String set) {
+    void warnsThatElementsOfResourceSetCannotContainHyphensOrUnderscores(String name, String set) throws Exception {
         assertThat(SetHint.of(name, false))
                 .isEqualTo("flom: '" + name
                         + "' is a single lock, because set elements can contain only letters and digits; -r " + set
@@ -136,13 +138,15 @@ class NameHintsTest {
                 "192.0.2.1",
                 "/emulator-5554.emulator-5556"
             })
-    void doesNotWarnAboutUnambiguousResourceName(String name) {
+    void doesNotWarnAboutUnambiguousResourceName(String name) throws Exception {
         assertThat(SetHint.of(name, false)).isNull();
     }
 
     @Test
-    void userCanTurnOffWarningAboutDotsInResourceName() throws IOException {
-        String hint = SetHint.of("backup.lock", false) + "\n";
+    void userCanSayThatASetIsMeant() throws IOException {
+        String hint = "flom: 'backup.lock' would be a set";
+        assertThat(errOf("backup.lock", "-q", "1")).doesNotContain("set of");
+        assertThat(errOf("backup.lock", "--element=lock")).doesNotContain("set of");
         assertThat(errOf("backup.lock")).startsWith(hint);
         assertThat(errOf("backup.lock", "--name-hint=no")).doesNotContain("set of");
         Files.writeString(home.resolve(".flom"), "[Resource]\nNameHint=no\n");
@@ -172,7 +176,7 @@ class NameHintsTest {
     }
 
     @Test
-    void warnsOfEverySetUnlessOptionsAskForItsElements() {
+    void warnsOfEverySetUnlessOptionsAskForItsElements() throws Exception {
         assertThat(SetHint.of("db.backup.daily", false)).contains("is a set of 3 elements");
         assertThat(SetHint.of("db.backup.daily", true)).isNull();
     }

@@ -114,7 +114,7 @@ final class OptionProbes {
                 Scene.FREE,
                 requests("quantity=\\d create=0|mode=[1-5] wait=0 create=0"));
         add(RESOURCE_IDLE_LIFESPAN, "=7s", Scene.FREE, requests("lifespan=7000"));
-        add(NAME_HINT, "=no -rjob{n}.sh", Scene.FREE, seen -> !seen.run().err().contains("is a set of"));
+        add(NAME_HINT, "=no -rjob{n}.sh", Scene.FREE, seen -> !seen.run().err().contains("a set of"));
         add(
                 RESOURCE_TIMEOUT,
                 "=0",

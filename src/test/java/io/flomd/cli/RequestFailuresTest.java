@@ -165,7 +165,7 @@ class RequestFailuresTest {
                 assertThat(CommandRun.at(port, quiet)).isEqualTo(new CommandRun(98, "", ""));
             }
             assertThat(CommandRun.at(port, "--quiet", "-r", "a.sh", "--", "true"))
-                    .satisfies(run -> assertThat(run.err()).startsWith("flom: 'a.sh' is a set of 2 elements"));
+                    .satisfies(run -> assertThat(run.err()).startsWith("flom: 'a.sh' would be a set of 2 elements"));
             assertThat(CommandRun.at(port, "--quiet", "--name-hint=no", "-r", "a.sh", "--", "true"))
                     .isEqualTo(new CommandRun(0, "", ""));
         }

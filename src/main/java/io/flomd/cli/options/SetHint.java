@@ -1,5 +1,7 @@
 package io.flomd.cli.options;
 
+import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.resource.AmbiguousSet;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
 import io.flomd.resource.UserInputName;
@@ -7,8 +9,8 @@ import io.flomd.text.EscapedText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns if a name selects a different type of resource than the user probably intends, such as a set instead of a
- * mutex.
+ * Refuses a name or warns if it selects a different type of resource than the user probably intends, such as a set
+ * instead of a mutex.
  */
 public final class SetHint {
     /**
@@ -26,8 +28,9 @@ public final class SetHint {
      *
      * @param name the name as the user wrote it
      * @param asksForElements whether other options show that the user means a set
+     * @throws CommandFailure if the name is a set that looks like the name of a file or host
      */
-    public static @Nullable String of(String name, boolean asksForElements) {
+    public static @Nullable String of(String name, boolean asksForElements) throws CommandFailure {
         String semaphore = UserInputName.semaphoreInsteadOf(name);
         if (semaphore != null) {
             return "flom: '" + EscapedText.of(name) + "' is a single lock, because it begins with a slash; -r '"
@@ -35,7 +38,11 @@ public final class SetHint {
         }
         ResourceName resource = UserInputName.of(name);
         int elements = resource.type() == ResourceType.SET && !asksForElements ? name.split("\\.", -1).length : 0;
-        if (elements > 0) {
+        if (elements > 0 && AmbiguousSet.looksLikeFileOrHost(resource)) {
+            throw CommandFailure.error("flom: '" + name + "' would be a set of " + elements + " elements, so "
+                    + elements + " commands could run at once; use -r /" + name
+                    + " for a single lock, or add -q 1 if you mean a set");
+        } else if (elements > 0) {
             return "flom: '" + name + "' is a set of " + elements + " elements: " + elements
                     + " commands run at once, each with an element as its last argument; -r /" + name
                     + " is a single lock"
