@@ -92,12 +92,13 @@ spec:
             max by (namespace, job) (flom_table_bytes{ {{- $series -}} }) / max by (namespace, job) (flom_limits_allowed{ {{- $series }},limit="max-table-bytes"}) > {{ $over.limits }}
             or max by (namespace, job) (sum by (namespace, job, instance) (flom_resources{ {{- $series -}} })) / max by (namespace, job) (flom_limits_allowed{ {{- $series }},limit="max-resources"}) > {{ $over.limits }}
             or max by (namespace, job) (flom_leases{ {{- $series -}} }) / max by (namespace, job) (flom_limits_allowed{ {{- $series }},limit="max-leases"}) > {{ $over.limits }}
+            or max by (namespace, job) (flom_jobs_usage{ {{- $series -}} }) > {{ $over.limits }}
           for: 5m
           labels:
             {{- include "flomd.alertLabels" (list $ "warning") | nindent 12 }}
           annotations:
             summary: '{{ "{{ $value | humanizePercentage }}" }} of the lock table is in use'
-            description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.'
+            description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources, max-leases or max-jobs.'
             {{- include "flomd.runbook" (list $ "FlomdResourcesNearLimit") }}
         - alert: FlomdConnectionsNearLimit
           expr: >-

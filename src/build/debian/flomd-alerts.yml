@@ -51,13 +51,13 @@ groups:
           summary: '{{ $value | humanizePercentage }} of the allowed file descriptors are in use'
           description: Each connection uses one file descriptor. At the limit, new clients cannot connect.
       - alert: FlomdResourcesNearLimit
-        expr: max by (job) (flom_table_bytes{job="flomd"}) / max by (job) (flom_limits_allowed{job="flomd",limit="max-table-bytes"}) > 0.8 or max by (job) (sum by (job, instance) (flom_resources{job="flomd"})) / max by (job) (flom_limits_allowed{job="flomd",limit="max-resources"}) > 0.8 or max by (job) (flom_leases{job="flomd"}) / max by (job) (flom_limits_allowed{job="flomd",limit="max-leases"}) > 0.8
+        expr: max by (job) (flom_table_bytes{job="flomd"}) / max by (job) (flom_limits_allowed{job="flomd",limit="max-table-bytes"}) > 0.8 or max by (job) (sum by (job, instance) (flom_resources{job="flomd"})) / max by (job) (flom_limits_allowed{job="flomd",limit="max-resources"}) > 0.8 or max by (job) (flom_leases{job="flomd"}) / max by (job) (flom_limits_allowed{job="flomd",limit="max-leases"}) > 0.8 or max by (job) (flom_jobs_usage{job="flomd"}) > 0.8
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: '{{ $value | humanizePercentage }} of the lock table is in use'
-          description: flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.
+          description: flomd will refuse requests when it reaches max-table-bytes, max-resources, max-leases or max-jobs.
       - alert: FlomdConnectionsNearLimit
         expr: max by (job) (sum by (job, instance) (flom_connections{job="flomd"})) / max by (job) (flom_limits_allowed{job="flomd",limit="max-connections"}) > 0.8
         for: 5m

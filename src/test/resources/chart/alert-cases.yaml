@@ -210,7 +210,24 @@ tests:
               job: flomd
             exp_annotations:
               summary: '81% of the lock table is in use'
-              description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.'
+              description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources, max-leases or max-jobs.'
+  # The jobs have their own share of the table.
+  - interval: 30s
+    input_series:
+      - series: 'flom_jobs_usage{namespace="locking",job="flomd"}'
+        values: '0.85x20'
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: FlomdResourcesNearLimit
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              namespace: locking
+              service: flomd
+              job: flomd
+            exp_annotations:
+              summary: '85% of the lock table is in use'
+              description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources, max-leases or max-jobs.'
   # Few resources, but large ones.
   - interval: 30s
     input_series:
@@ -233,7 +250,7 @@ tests:
               job: flomd
             exp_annotations:
               summary: '90% of the lock table is in use'
-              description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.'
+              description: 'flomd will refuse requests when it reaches max-table-bytes, max-resources, max-leases or max-jobs.'
   # As many as the threshold.
   - interval: 30s
     input_series:

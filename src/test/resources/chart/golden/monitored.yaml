@@ -110,7 +110,7 @@ spec:
             description: Each connection uses one file descriptor. At the limit, new clients cannot connect.
             runbook_url: https://runbooks.example.com/flomd/FlomdFilesNearLimit.md
         - alert: FlomdResourcesNearLimit
-          expr: max by (namespace, job) (flom_table_bytes{namespace="locking",job="flomd"}) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-table-bytes"}) > 0.8 or max by (namespace, job) (sum by (namespace, job, instance) (flom_resources{namespace="locking",job="flomd"})) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-resources"}) > 0.8 or max by (namespace, job) (flom_leases{namespace="locking",job="flomd"}) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-leases"}) > 0.8
+          expr: max by (namespace, job) (flom_table_bytes{namespace="locking",job="flomd"}) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-table-bytes"}) > 0.8 or max by (namespace, job) (sum by (namespace, job, instance) (flom_resources{namespace="locking",job="flomd"})) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-resources"}) > 0.8 or max by (namespace, job) (flom_leases{namespace="locking",job="flomd"}) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-leases"}) > 0.8 or max by (namespace, job) (flom_jobs_usage{namespace="locking",job="flomd"}) > 0.8
           for: 5m
           labels:
             namespace: locking
@@ -118,7 +118,7 @@ spec:
             severity: warning
           annotations:
             summary: '{{ $value | humanizePercentage }} of the lock table is in use'
-            description: flomd will refuse requests when it reaches max-table-bytes, max-resources or max-leases.
+            description: flomd will refuse requests when it reaches max-table-bytes, max-resources, max-leases or max-jobs.
             runbook_url: https://runbooks.example.com/flomd/FlomdResourcesNearLimit.md
         - alert: FlomdConnectionsNearLimit
           expr: max by (namespace, job) (sum by (namespace, job, instance) (flom_connections{namespace="locking",job="flomd"})) / max by (namespace, job) (flom_limits_allowed{namespace="locking",job="flomd",limit="max-connections"}) > 0.8

@@ -41,6 +41,8 @@ public final class JobGauges {
         add(meters, LockMeters.JOB_PAUSED, job -> statusOf(job).pause() == null ? 0 : 1);
         add(meters, LockMeters.JOB_NEARLY_FULL, job -> statusOf(job).isNearlyFull() ? 1 : 0);
         add(meters, LockMeters.JOB_RUNNING, job -> job.running() == null ? 0 : 1);
+        meters.gauge(
+                LockMeters.JOBS_USAGE, () -> engine.query(table -> table.jobs().usage()));
         meters.gauge(LockMeters.JOBS, () -> updateSeries(isReady.getAsBoolean()));
     }
 

@@ -42,6 +42,7 @@ public enum LockMeters implements MeterDocumentation {
             GAUGE,
             "Length of the longest queue, excluding requests that await the outcome of their own run or stand by for a leader (sampled)"),
     JOBS("flom.jobs", GAUGE, "Scheduled jobs whose runs the lock table remembers"),
+    JOBS_USAGE("flom.jobs.usage", GAUGE, "Share of the room for scheduled jobs that is in use, from 0 to 1"),
     JOB_LAST_SUCCESS(
             "flom.job.last.success",
             GAUGE,

@@ -22,6 +22,10 @@ final class JobMemory {
         return bytes >= NEARLY_FULL * maxBytes();
     }
 
+    double usage() {
+        return (double) bytes / maxBytes();
+    }
+
     void add(long change) {
         bytes += change;
         table.memory.add(change);

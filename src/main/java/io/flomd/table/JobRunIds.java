@@ -5,6 +5,7 @@ import io.flomd.resource.RunId;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobRun;
 import io.flomd.table.model.JobRun.Outcome;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,6 +26,11 @@ final class JobRunIds {
     @Nullable
     RunIdMemory of(ResourceName job) {
         return byJob.get(job);
+    }
+
+    /** Returns the jobs that have run IDs beyond their history. */
+    List<ResourceName> jobs() {
+        return List.copyOf(byJob.keySet());
     }
 
     /** Returns the success of a run, or else its newest attempt that counts, or null. */

@@ -8,6 +8,7 @@ import io.flomd.resource.ResourceName;
 import io.flomd.resource.RunId;
 import io.flomd.resource.TwinNames;
 import io.flomd.table.collection.Items;
+import io.flomd.table.model.AcquireRequest;
 import io.flomd.table.model.EndedRun;
 import io.flomd.table.model.JobAgenda;
 import io.flomd.table.model.JobAnswer;
@@ -64,6 +65,7 @@ public final class Jobs {
     private final LockTable table;
     private final JobMemory memory;
     private final NavigableMap<ResourceName, JobHistory> byName = new TreeMap<>();
+    private final JobExpiries expiries = new JobExpiries();
     private final Map<SessionId, Set<ResourceName>> runningByLease = new TreeMap<>();
     private final List<EndedRun> justEnded = new ArrayList<>();
 
@@ -107,6 +109,11 @@ public final class Jobs {
         List<JobHistory> jobs = new ArrayList<>(byName.values());
         jobs.removeIf(job -> job.isExpired(nowMillis));
         return jobs;
+    }
+
+    /** Returns which share of the room for jobs is in use, by their number or their memory, whichever is greater. */
+    public double usage() {
+        return Math.max((double) byName.size() / MAX_JOBS, memory.usage());
     }
 
     /** Whether the job has run IDs beyond its history, and is close to a limit at which new ones are refused. */
@@ -284,7 +291,7 @@ public final class Jobs {
             report(command);
             return;
         }
-        JobHistory job = refusalOf(message, nowMillis) == null ? noteCall(message, nowMillis) : null;
+        JobHistory job = refusalOf(message, nowMillis) == null ? noteCall(command.key(), message, nowMillis) : null;
         JobPause pause = pauses.covering(message.job(), nowMillis);
         if (job != null
                 && pause != null
@@ -310,13 +317,13 @@ public final class Jobs {
         }
     }
 
-    /** Returns the updated job, or null if it or its expression is new and does not fit. */
-    private @Nullable JobHistory noteCall(JobMessage message, long nowMillis) {
+    /** Returns the updated job, or null if it or its expression is new and gets no record. */
+    private @Nullable JobHistory noteCall(LeaseKey key, JobMessage message, long nowMillis) {
         dropTwins(message.job());
         JobHistory known = find(message.job(), nowMillis);
         if (known == null) {
             expireAll(nowMillis);
-            if (!hasRoomFor(message)) {
+            if (!hasRoomFor(message) || isBareQuestion(key, message, nowMillis)) {
                 return null;
             }
         } else if (!hasRoomForSchedule(known, message, nowMillis)) {
@@ -330,6 +337,18 @@ public final class Jobs {
         }
         JobHistory job = known == null ? JobHistory.empty(message.job(), nowMillis) : known;
         return update(job, job.calledBy(message, nowMillis, table.state.rules.recordsJobDetails()));
+    }
+
+    /**
+     * Whether a message leaves an unknown job unknown. A caller that has a lease, must wait or is paused gets a record,
+     * so that the job becomes overdue if it never runs.
+     */
+    private boolean isBareQuestion(LeaseKey key, JobMessage message, long nowMillis) {
+        return !table.state.rules.recordsBareQuestions()
+                && table.leases.find(key) == null
+                && pauses.covering(message.job(), nowMillis) == null
+                && table.obstacle(new AcquireRequest(message.job(), LockMode.EX, 0, false, true, 0), session -> false)
+                        == null;
     }
 
     /** Twins that got separate records below table level 8 continue with the one that has run last. */
@@ -354,13 +373,12 @@ public final class Jobs {
     }
 
     private void expireAll(long nowMillis) {
-        for (JobHistory job : List.copyOf(byName.values())) {
-            if (job.isExpired(nowMillis)) {
-                forget(job.name());
-            } else {
-                runIds.expire(job, nowMillis);
+        for (ResourceName name : expiries.before(nowMillis)) {
+            if (Objects.requireNonNull(byName.get(name)).isExpired(nowMillis)) {
+                forget(name);
             }
         }
+        runIds.jobs().forEach(name -> runIds.expire(Objects.requireNonNull(byName.get(name)), nowMillis));
     }
 
     private void begin(JobHistory job, Lease lease, JobMessage message, long nowMillis) {
@@ -456,6 +474,7 @@ public final class Jobs {
         JobHistory job = byName.get(name);
         if (job != null && job.running() == null) {
             byName.remove(name);
+            expiries.remove(job);
             runIds.forget(name);
             memory.add(-bytesOf(job));
         }
@@ -463,6 +482,10 @@ public final class Jobs {
 
     void put(JobHistory job) {
         JobHistory before = byName.put(job.name(), job);
+        if (before != null) {
+            expiries.remove(before);
+        }
+        expiries.add(job);
         memory.add(bytesOf(job) - (before == null ? 0 : bytesOf(before)));
         JobRun ended = before == null ? null : before.running();
         if (ended != null) {

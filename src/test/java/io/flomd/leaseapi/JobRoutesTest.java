@@ -42,6 +42,19 @@ class JobRoutesTest {
     }
 
     @Test
+    void questionCreatesARecordOnlyIfItsCallerMustWait() {
+        assertThat(state(anna, "check", call)).isEqualTo("due");
+        assertThat(countJobs()).isZero();
+        lock(ben);
+        assertThat(state(anna, "check", call)).isEqualTo("due");
+        assertThat(countJobs()).isOne();
+    }
+
+    private int countJobs() {
+        return server.askAsOperator("GET", "/api/v1/jobs").body().path("total").asInt(-1);
+    }
+
+    @Test
     void recordsOneAttemptWhenEveryRequestIsRepeated() {
         String stated = call + "&period=day&overdueAfter=75h";
         assertThat(state(anna, "check", stated)).isEqualTo("due");
@@ -106,6 +119,7 @@ class JobRoutesTest {
 
     @Test
     void deadlineOfAnExpressionFollowsTheCallersComingOffset() {
+        open(anna);
         OffsetDateTime time = now.atOffset(ZoneOffset.UTC).truncatedTo(ChronoUnit.MINUTES);
         String daily = call + "&period=" + time.getMinute() + "+" + time.getHour() + "+*+*+*";
         OffsetDateTime change = time.plusHours(9).withOffsetSameInstant(ZoneOffset.ofHours(-1));
@@ -126,6 +140,7 @@ class JobRoutesTest {
 
     @Test
     void pausedPeriodLooksLikeARunUnderWayAndAPausedRunIdLikeABusyLock() {
+        open(anna);
         ask(anna, "check", call);
         server.askAsOperator("PUT", "/api/v1/jobs/job/pause?for=1h&reason=disks");
         Answer period = ask(anna, "check", call.replace("runId=a", "period=month"));
@@ -185,6 +200,9 @@ class JobRoutesTest {
 
     @Test
     void deniesTheRecordOfAForbiddenNameToItsTwin() {
+        // The pause lets a question without a lease create the record.
+        JobPause pause = new JobPause(ResourceName.of("/forbidden"), now.toEpochMilli() + 60_000, "x");
+        server.server.engine.submit(time -> new LockCommand.PauseJobs(pause, time, 0));
         server.server.engine.submit(time -> new LeaseCommand.TellJob(
                 new LeaseKey(1 << 8, 1),
                 time,
@@ -206,6 +224,7 @@ class JobRoutesTest {
 
     @Test
     void refusesAndCountsPauseBeyondTheLimit() {
+        open(anna);
         ask(anna, "check", call);
         for (int i = 0; i < JobPauses.MAX_PAUSES; i++) {
             JobPause pause = new JobPause(
@@ -221,7 +240,9 @@ class JobRoutesTest {
     @Test
     void refusesAndCountsJobBeyondTheLimit() {
         server.close();
-        server = new ApiServer(LockLimits.INITIAL.with(TableLimit.TABLE_BYTES, 40_000));
+        server = new ApiServer(
+                LockLimits.INITIAL.with(TableLimit.TABLE_BYTES, 40_000).with(TableLimit.LEASES, 1));
+        open(anna);
         assertThat(state(anna, "check", call)).isEqualTo("due");
         assertThat(ask(anna, "check", call.replace("/job", "/other")).status()).isEqualTo(429);
         assertThat(server.seen).containsOnlyOnce("too many jobs");
@@ -238,6 +259,12 @@ class JobRoutesTest {
     private void begin() {
         lock(anna);
         assertThat(state(anna, "begin", call)).isEqualTo("started");
+    }
+
+    private void open(String secret) {
+        assertThat(server.askLease(secret, "PUT", "/locks/1", "ttl=1h&resource=/unrelated")
+                        .status())
+                .isEqualTo(200);
     }
 
     private void lock(String secret) {

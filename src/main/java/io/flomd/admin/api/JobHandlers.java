@@ -3,6 +3,7 @@ package io.flomd.admin.api;
 import io.flomd.engine.EngineClock;
 import io.flomd.engine.LockEngine;
 import io.flomd.resource.ResourceName;
+import io.flomd.resource.TwinNames;
 import io.flomd.table.model.JobHistory;
 import io.flomd.table.model.JobStatus;
 import io.flomd.table.model.LockCommand;
@@ -85,7 +86,15 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                         .problems(ProblemType.NO_SUCH_JOB, ProblemType.JOB_RUNNING, ProblemType.NOT_CONFIRMED)
                         .role(Role.OPERATOR)
                         .takes(ResourceFilter.NAME, ReleaseHandlers.REASON)
-                        .answersLater(JobModel.Job.class, this::forget));
+                        .answersLater(JobModel.Job.class, this::forget),
+                ApiRoute.delete(
+                                "/jobs/{name}/below",
+                                "forgetJobs",
+                                "Forgets all jobs at or below a path, except those that are running")
+                        .problems(ProblemType.NO_SUCH_JOB, ProblemType.NOT_CONFIRMED)
+                        .role(Role.OPERATOR)
+                        .takes(ResourceFilter.NAME, ReleaseHandlers.REASON)
+                        .answersLater(JobModel.Forgotten.class, this::forgetBelow));
     }
 
     private JobModel.JobPage list(ApiRequest request) {
@@ -125,20 +134,45 @@ record JobHandlers(LockEngine engine, EngineClock clock, AuditLog audit) {
                     "job '" + name + "' is running; wait for its end, or revoke its lock first");
         }
         audit.changesJob(request.caller(), "is removing the records of job " + name.text(), reason);
-        engine.submit(now -> new LockCommand.ForgetJob(name, now));
+        return forgetAll(List.of(job)).then(Mono.fromSupplier(() -> model(job)));
+    }
+
+    private Mono<JobModel.Forgotten> forgetBelow(ApiRequest request) {
+        String reason = request.get(ReleaseHandlers.REASON);
+        ResourceName path = request.get(ResourceFilter.NAME);
+        List<JobHistory> below = engine.query(table -> table.jobs().list(clock.wallMillis())).stream()
+                .filter(job -> TwinNames.isSameOrBelow(job.name(), path))
+                .toList();
+        if (below.isEmpty()) {
+            throw ApiProblem.of(
+                    ProblemType.NO_SUCH_JOB,
+                    "name",
+                    path.text(),
+                    "there is no record of a job at or below '" + path + "'");
+        }
+        List<JobHistory> resting =
+                below.stream().filter(job -> job.running() == null).toList();
+        audit.changesJob(
+                request.caller(),
+                "is removing the records of " + resting.size() + " jobs below " + path.text(),
+                reason);
+        return forgetAll(resting).thenReturn(new JobModel.Forgotten(resting.size(), below.size() - resting.size()));
+    }
+
+    private Mono<Void> forgetAll(List<JobHistory> jobs) {
+        jobs.forEach(job -> engine.submit(now -> new LockCommand.ForgetJob(job.name(), now)));
         return Mono.fromFuture(engine.flush())
                 .timeout(TIMEOUT, Mono.empty(), audit.worker())
                 .publishOn(audit.worker())
-                .then(Mono.fromSupplier(() -> {
-                    JobHistory left = find(name);
-                    if (left != null
-                            && left.calls().firstMillis() == job.calls().firstMillis()) {
-                        throw ApiProblem.of(
-                                ProblemType.NOT_CONFIRMED,
-                                "the job is not forgotten yet; check whether the change was made");
-                    }
-                    return model(job);
-                }));
+                .then(Mono.fromRunnable(() -> jobs.forEach(this::requireForgotten)));
+    }
+
+    private void requireForgotten(JobHistory job) {
+        JobHistory left = find(job.name());
+        if (left != null && left.calls().firstMillis() == job.calls().firstMillis()) {
+            throw ApiProblem.of(
+                    ProblemType.NOT_CONFIRMED, "the job is not forgotten yet; check whether the change was made");
+        }
     }
 
     private @Nullable JobHistory find(ResourceName name) {

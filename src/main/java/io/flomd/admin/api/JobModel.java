@@ -65,6 +65,9 @@ final class JobModel {
     /** @param name the job or path that was paused */
     record Pause(String name, String until, String reason) {}
 
+    /** @param running how many jobs have kept their records because they are running */
+    record Forgotten(long jobs, long running) {}
+
     /** @param jobs how many known jobs the pause covers */
     record PauseChange(Pause pause, long jobs) {}
 

@@ -8,19 +8,46 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.cli.terminal.Output;
 import io.flomd.http.HttpCall;
+import io.flomd.json.JsonObject;
+import io.flomd.json.JsonStream;
 import io.flomd.text.EscapedText;
+import java.io.IOException;
 
-/** {@code flom --forget NAME --reason TEXT}: removes the records of a scheduled job. */
+/** {@code flom --forget NAME --reason TEXT}: removes the records of a scheduled job, or of all below a path. */
 public record ForgetCommand(ServiceHttp http, CommandLine line, Output output) {
     public int run() throws CommandFailure {
         String reason = line.text(Options.REASON);
         if (reason == null || reason.isBlank()) {
             throw CommandFailure.error("flom: --forget requires --reason TEXT, which is logged");
         }
-        String name = CommandSettings.shownName(String.valueOf(line.text(Options.FORGET)));
+        String typed = String.valueOf(line.text(Options.FORGET));
+        // A path must be marked, because forgetting more than was meant would repeat jobs.
+        if (typed.length() > 1 && typed.endsWith("/")) {
+            return forgetBelow(CommandSettings.shownName(typed.substring(0, typed.length() - 1)), reason);
+        }
+        String name = CommandSettings.shownName(typed);
         ReleaseCommand.requireChanged(
                 http.asOperator("DELETE", ServiceHttp.jobPath(name) + "?reason=" + HttpCall.encode(reason)));
         output.out("Forgot the runs of " + EscapedText.of(name) + ". Its next caller runs the job.");
+        return ExitStatus.OK;
+    }
+
+    private int forgetBelow(String path, String reason) throws CommandFailure {
+        ServiceHttp.Answer answer =
+                http.asOperator("DELETE", ServiceHttp.jobPath(path) + "/below?reason=" + HttpCall.encode(reason));
+        ReleaseCommand.requireChanged(answer);
+        JsonObject result;
+        try {
+            result = JsonStream.parseObject(answer.text());
+        } catch (IOException e) {
+            throw answer.unreadable(e);
+        }
+        output.out("Forgot the jobs at or below " + EscapedText.of(path) + " (" + result.number("jobs")
+                + "). Their next callers run them.");
+        if (result.number("running") > 0) {
+            throw CommandFailure.error("flom: the jobs that are running (" + result.number("running")
+                    + ") keep their records; wait for their end, or revoke their locks first");
+        }
         return ExitStatus.OK;
     }
 }

@@ -52,7 +52,7 @@ public final class Options {
     public static final Option.YesNo NAME_HINT = add(own(OptionGroup.LOCK, "name-hint")
             .key(FlomConfKey.NAME_HINT)
             .byDefault("yes")
-            .yesNo("Warn about names that look like mistakes."));
+            .yesNo("Check for names that look like mistakes."));
 
     public static final Option.Int RESOURCE_TIMEOUT = add(ofFlom(OptionGroup.WAIT, "resource-timeout")
             .letter('o')
@@ -183,7 +183,7 @@ public final class Options {
             .flag("Free the revoked lock at once, without time for its holder to stop."));
     public static final Option.Text FORGET = add(own(OptionGroup.OPERATE, "forget")
             .selects(Action.FORGET)
-            .text(Argument.NAME, "Remove the records of a scheduled job (needs --reason)."));
+            .text(Argument.NAME, "Remove the records of a scheduled job, or of all below PATH/ (needs --reason)."));
     public static final Option.Text PAUSE = add(own(OptionGroup.OPERATE, "pause")
             .selects(Action.PAUSE)
             .text(Argument.NAME, "Pause a scheduled job, or all jobs below a path (needs --for and --reason)."));

@@ -316,9 +316,13 @@ public record JobHistory(
         return nowMillis > dueMillis(nowMillis);
     }
 
+    public long earliestExpiryMillis() {
+        return calls.lastMillis + calls.overdueMillis + EXPIRY.toMillis();
+    }
+
     public boolean isExpired(long nowMillis) {
         return running() == null
-                && nowMillis - calls.lastMillis > calls.overdueMillis + EXPIRY.toMillis()
+                && nowMillis > earliestExpiryMillis()
                 && agenda.watched(nowMillis).isEmpty();
     }
 }

@@ -76,6 +76,24 @@ class JobHandlersTest {
     }
 
     @Test
+    void commandForgetsAllJobsBelowAPathThatAreNotRunning() throws InterruptedException {
+        List.of("/r/1", "/r/2/x", "/rest").forEach(name -> run(name, "true"));
+        assertThat(operator("--forget", "/r", "--reason=bug").err()).contains("no record of job '/r'");
+        try (FlomClient client = new FlomClient(ClientSettings.of(
+                ServerAddress.tcp("127.0.0.1", api.server.address().getPort())))) {
+            client.runOnce(LockRequest.ofText("/r/3"), OncePer.runId("first"), lock -> {
+                CommandRun forget = operator("--forget", "/r/", "--reason=bug");
+                assertThat(forget.out()).contains("at or below /r (2)");
+                assertThat(forget.err()).contains("are running (1)");
+                assertThat(forget.exitStatus()).isEqualTo(99);
+            });
+        }
+        assertThat(operator("--forget", "/r/", "--reason=bug").exitStatus()).isZero();
+        assertThat(get("").findValuesAsString("name")).containsExactly("/rest");
+        assertThat(operator("--forget", "/r/", "--reason=bug").err()).contains("no record of a job at or below '/r'");
+    }
+
+    @Test
     void refusesToForgetRunningJob() throws InterruptedException {
         try (FlomClient client = new FlomClient(ClientSettings.builder(
                         ServerAddress.tcp("127.0.0.1", api.server.address().getPort()))
