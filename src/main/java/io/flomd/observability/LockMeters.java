@@ -36,7 +36,7 @@ public enum LockMeters implements MeterDocumentation {
             "flom.waiters.blocked.oldest",
             GAUGE,
             "seconds",
-            "Age of the oldest waiting request that neither awaits the outcome of its own run nor stands by for a leader, or 0 if there is none (sampled)"),
+            "Age of the oldest waiting request that neither waits for the attempt of a job nor stands by for a leader, or 0 if there is none (sampled)"),
     LONGEST_BLOCKED_QUEUE(
             "flom.waiters.blocked.longest.line",
             GAUGE,

@@ -28,7 +28,8 @@ final class ScrapeHistory {
         Map<String, Long> nextAges = new HashMap<>();
         SAMPLE.matcher(scrape + "\nup " + (scrape.isEmpty() ? 0 : 1))
                 .results()
-                .filter(sample -> rules.contains(sample.group(1) + "{"))
+                .filter(sample ->
+                        rules.contains(sample.group(1) + "{") || sample.group(1).contains("oldest"))
                 .forEach(sample -> {
                     String series = sample.group(1) + "{job=\"flomd\",instance=\"a\","
                             + Objects.toString(sample.group(2), "") + "}";

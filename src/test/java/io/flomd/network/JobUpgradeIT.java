@@ -13,6 +13,7 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class JobUpgradeIT {
     private static final List<String> DAYS = List.of("Etc/GMT+12", "Etc/GMT-12");
 
     private static final String TOKEN = "operator-of-this-test-0123456789";
+    private static final String OPERATOR = "--flom.admin.operator-token=" + TOKEN;
     private static final String YEARLY = "--once-per=0 3 1 1 *";
 
     /** The test runs in the middle of this period. */
@@ -46,12 +48,8 @@ class JobUpgradeIT {
     @EnumSource(names = {"ONE_NODE", "THREE_NODES"})
     void noRunIsRepeatedOrSkipped(ClusterNodes.Layout layout) throws IOException {
         SystemRequirements.requireNamespaces("ip", "sysctl", "curl");
-        try (ClusterNodes started = new ClusterNodes(
-                root,
-                layout,
-                List.of(),
-                OtherBuilds.earlier(Releases.LATEST),
-                "--flom.admin.operator-token=" + TOKEN)) {
+        try (ClusterNodes started =
+                new ClusterNodes(root, layout, List.of(), OtherBuilds.earlier(Releases.LATEST), OPERATOR)) {
             nodes = started;
             callers.add(new Caller(
                     nodes.addHost("old", "10.77.0.21"), OtherBuilds.earlierPackage(Releases.LATEST, "flom.jar")));
@@ -113,7 +111,10 @@ class JobUpgradeIT {
 
     private void upgrade(String node, String... settings) {
         assertThat(nodes.stop(node)).as(() -> nodes.log(node)).isZero();
-        nodes.install(node, PackagedService.arguments(), settings);
+        nodes.install(
+                node,
+                PackagedService.arguments(),
+                Stream.concat(Stream.of(OPERATOR), Stream.of(settings)).toArray(String[]::new));
         nodes.start(node);
         nodes.awaitReady(node);
     }

@@ -27,8 +27,7 @@ final class JobModel {
             boolean persistent, List<Job> items, @Nullable String next, int total) {}
 
     /**
-     * @param state {@code failed}, {@code overdue}, {@code nearly-full}, {@code running}, {@code paused}, {@code ok} or
-     *     {@code new}; the first that applies
+     * @param state failed, overdue, nearly-full, running, paused, ok or new; the first that applies
      * @param period the calendar period, or the cron expressions separated by semicolons
      * @param runs newest first
      * @param gaps the periods without a run, newest first
