@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.flomd.client.ClientSettings;
 import io.flomd.client.FlomClient;
 import io.flomd.client.HeldLock;
+import io.flomd.client.JobLocks;
 import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
@@ -31,11 +32,11 @@ class ParentLockExpiryTest {
                         new FlomClient(ClientSettings.builder(new ServerAddress.Tcp(ScriptServer.HOST, server.port()))
                                 .lease(Duration.ofHours(Ask.LONG_TTL_HOURS))
                                 .build())) {
-            HeldLock parent = client.acquire(ALPHA.holdFor(Duration.ofHours(2)));
-            client.acquire(ALPHA.under(parent).holdFor(Duration.ofHours(1)));
+            HeldLock parent = client.acquire(JobLocks.holdExactly(ALPHA, Duration.ofHours(2)));
+            client.acquire(JobLocks.holdExactly(ALPHA.under(parent), Duration.ofHours(1)));
             try (FlomClient other = new FlomClient(client.settings())) {
                 CompletableFuture<HeldLock> second =
-                        other.acquireAsync(ALPHA.under(parent).holdFor(Duration.ofHours(4)));
+                        other.acquireAsync(JobLocks.holdExactly(ALPHA.under(parent), Duration.ofHours(4)));
                 board.await(() -> has(server, "awaits") ? null : "the second child does not wait");
 
                 server.advance(TableText.HOUR_MICROS);

@@ -305,8 +305,13 @@ final class ReferenceClients {
         long killing = ask.has(Flag.TERMINATE) ? (Ask.KILL_AFTER_SECONDS + KILL_SECONDS) * SECOND_MICROS : 0;
         return new LockTimes(
                 ask.waitHours() > 0 ? wait : 0,
-                ask.holdHours() > 0 ? ask.holdHours() * HOUR_MICROS + killing : 0,
+                ask.holdHours() > 0 ? ask.holdHours() * HOUR_MICROS + killing + marginOf(ask) : 0,
                 ask.has(Flag.KEEP_IF_SUCCESS) ? 0 : ask.keepHours() * HOUR_MICROS);
+    }
+
+    /** The library adds a fifth of the hold time, because its lease is longer than every hold time of a script. */
+    private static long marginOf(Ask ask) {
+        return ask.via() == Via.LEASED_LIBRARY ? ask.holdHours() * HOUR_MICROS / 5 : 0;
     }
 
     /** Performs the step on the reference, and returns whether it is expected to succeed. */
@@ -318,7 +323,7 @@ final class ReferenceClients {
         } else if (step instanceof Step.Downgrade downgrade) {
             succeeds = downgrade(request, downgrade.mode());
         } else if (step instanceof Step.Extend extend) {
-            repeat(request, new LockTimes(0, extend.hours() * HOUR_MICROS, 0));
+            repeat(request, new LockTimes(0, extend.hours() * HOUR_MICROS + marginOf(request.ask), 0));
         } else if (step instanceof Step.SetTtl ttl) {
             succeeds = request.ask.via() == Via.HTTP || request.state == State.HELD;
             if (succeeds && !request.client.isOver) {
