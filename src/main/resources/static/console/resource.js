@@ -13,6 +13,9 @@ import { visible } from './text.js';
 import { timeline } from './timeline.js';
 import { view } from './view.js';
 
+// The lifespan of a sequence that the server never discards.
+const FOREVER = 2 ** 31 - 1;
+
 const LIMIT = 500;
 const MAX_GRAPH_NODES = 200;
 /** Maximum number of holders whose jobs are listed. */
@@ -75,7 +78,8 @@ function body(name, { state, jobs, waits, record }, drawTimeline) {
   const isCut = Boolean(state?.next) && !queue.length;
   const events = (state?.history ?? []).filter((event) => isShown(event) && concerns(event, name));
   const facts = [holders.length > 1 ? `${count(holders.length)}${isCut ? '+' : ''} holders` : '', state?.type,
-    state?.lifespanMillis ? `exists for ${duration(state.lifespanMillis)} after its last use` : ''];
+    state?.lifespanMillis === FOREVER ? 'is kept until it is forgotten'
+      : state?.lifespanMillis ? `exists for ${duration(state.lifespanMillis)} after its last use` : ''];
   const allJobs = holders.reduce((sum, holder) => sum + (holder.jobs?.count ?? 0), 0);
   const listedJobs = running.length + queued.length;
   return html`

@@ -127,10 +127,11 @@ final class LockRequester {
 
     /** Returns the request for one lock, without the timeout and the other options that apply to all locks. */
     private LockRequest request(NamedLocks.Lock lock) {
-        LockRequest request = LockRequest.of(lock.name())
-                .withMode(lock.mode())
-                .withQuantity(lock.quantity())
-                .keepingUnusedFor(Duration.ofMillis(settings.resourceIdleLifespanMillis));
+        LockRequest request = LockRequest.of(lock.name()).withMode(lock.mode()).withQuantity(lock.quantity());
+        // A configuration file with 0 only repeats FLoM's default.
+        if (settings.resourceIdleLifespanMillis != 0 || settings.line.has(Options.RESOURCE_IDLE_LIFESPAN)) {
+            request = request.keepingUnusedFor(Duration.ofMillis(settings.resourceIdleLifespanMillis));
+        }
         if (lock.element() != null) {
             request = request.withElement(lock.element());
         }

@@ -1,6 +1,7 @@
 package io.flomd.client;
 
 import io.flomd.client.transport.Times;
+import io.flomd.resource.Lifespans;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.RequestNames;
 import io.flomd.resource.ResourceName;
@@ -79,7 +80,8 @@ public final class LockRequest {
 
     /** Returns a request for this resource. */
     public static LockRequest of(ResourceName resource) {
-        RequestedLock lock = new RequestedLock(resource, LockMode.EX, 1, true, 0, null, null);
+        RequestedLock lock =
+                new RequestedLock(resource, LockMode.EX, 1, true, Lifespans.defaultMillis(resource), null, null);
         return new LockRequest(lock, RequestTerms.DEFAULT, RequestOptions.NONE, List.of());
     }
 
@@ -152,8 +154,9 @@ public final class LockRequest {
 
     /**
      * Returns a copy that sets how long the server remembers the resource, such as the last value of a sequence, while
-     * no client uses it. This applies only if the request creates the resource. In a request for {@linkplain #and
-     * several locks}, only the first lock is changed.
+     * no client uses it. By default, it keeps a sequence for ever, and any other resource for about two seconds. This
+     * applies only if the request creates the resource. In a request for {@linkplain #and several locks}, only the
+     * first lock is changed.
      *
      * @throws IllegalArgumentException if the time is negative or exceeds {@link Integer#MAX_VALUE} milliseconds
      */

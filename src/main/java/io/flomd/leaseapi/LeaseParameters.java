@@ -98,7 +98,7 @@ final class LeaseParameters {
     static final ApiParameter<String> REQUIRED_REASON = REASON.asRequired();
     static final ApiParameter<Duration> LIFESPAN = ApiParameter.time(
             "lifespan",
-            "How long the resource is retained while unused, if this request creates it",
+            "How long the resource is retained while unused, if this request creates it; by default, a sequence is kept for ever",
             Duration.ZERO,
             MAX_LIFESPAN);
     static final ApiParameter<Duration> POLL = ApiParameter.time(

@@ -1,6 +1,7 @@
 package io.flomd.leaseapi;
 
 import io.flomd.admission.Admission;
+import io.flomd.resource.Lifespans;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
 import io.flomd.resource.ResourceType;
@@ -60,9 +61,9 @@ record LockRequestReader(LeaseParameters parameters, ApiRequest request) {
                 request.find(LeaseParameters.QUANTITY).orElse(1L).intValue(),
                 !request.find(parameters.wait).orElse(Duration.ZERO).isZero(),
                 true,
-                (int) request.find(LeaseParameters.LIFESPAN)
-                        .orElse(Duration.ZERO)
-                        .toMillis());
+                request.find(LeaseParameters.LIFESPAN)
+                        .map(time -> (int) time.toMillis())
+                        .orElse(Lifespans.defaultMillis(name)));
     }
 
     static void checkElement(@Nullable String element, List<ResourceName> names) {

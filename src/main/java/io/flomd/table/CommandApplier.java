@@ -185,6 +185,10 @@ final class CommandApplier implements LockCommand.Handler {
     public void onForgetJob(LockCommand.ForgetJob command) {
         if (begin(command, state.rules.hasJobs())) {
             table.jobs.forget(command.job());
+            Resource resource = table.resources.get(command.job());
+            if (resource != null && resource.name.type() == ResourceType.SEQUENCE && state.rules.keepsSequences()) {
+                table.sessionCleanup.forget(resource);
+            }
         }
     }
 

@@ -360,9 +360,15 @@ public final class LockTable {
         return outline;
     }
 
-    /** Whether there are neither resources nor sessions. */
+    /** Whether there are no sessions, and no resources except sequences that are kept for ever. */
     public boolean isIdle() {
-        return resources.isEmpty() && sessions.isEmpty();
+        return sessions.isEmpty() && !Items.any(resources.all(), resource -> !resource.isPermanent(state.rules));
+    }
+
+    /** Returns how long the resource is kept while nobody uses it, or null if it does not exist. */
+    public @Nullable Integer lifespanMillis(ResourceName name) {
+        Resource resource = resources.get(name);
+        return resource == null ? null : resource.lifespanMillis;
     }
 
     /** Whether the session holds a lock or waits for one. */

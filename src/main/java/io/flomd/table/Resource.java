@@ -1,7 +1,9 @@
 package io.flomd.table;
 
+import io.flomd.resource.Lifespans;
 import io.flomd.resource.LockMode;
 import io.flomd.resource.ResourceName;
+import io.flomd.resource.ResourceType;
 import io.flomd.table.collection.AppendList;
 import io.flomd.table.collection.DeadlineQueue;
 import io.flomd.table.collection.DoublyLinkedList;
@@ -35,7 +37,7 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
     private static final int MAX_HOLDERS_CHECKED = 16;
 
     final ResourceName name;
-    final int lifespanMillis;
+    int lifespanMillis;
     private final long newBytes;
     private final long claimedBytes;
     /** Locks in order of grant. */
@@ -83,6 +85,11 @@ abstract sealed class Resource extends DeadlineQueue.Item permits QueuedResource
         this.lifespanMillis = lifespanMillis;
         this.newBytes = MemoryEstimate.ofResource(name);
         this.claimedBytes = MemoryEstimate.claimed(name);
+    }
+
+    /** Whether the resource stays until an operator forgets it. */
+    final boolean isPermanent(TableRules rules) {
+        return rules.keepsSequences() && name.type() == ResourceType.SEQUENCE && lifespanMillis == Lifespans.FOREVER;
     }
 
     static Resource create(ResourceName name, long order, int lifespanMillis) {

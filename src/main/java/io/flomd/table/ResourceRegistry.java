@@ -57,10 +57,6 @@ final class ResourceRegistry {
         return byCreation.size();
     }
 
-    boolean isEmpty() {
-        return byCreation.isEmpty();
-    }
-
     /** Returns a read-only view of all resources, in order of creation. */
     Collection<Resource> all() {
         return Collections.unmodifiableCollection(byCreation.values());

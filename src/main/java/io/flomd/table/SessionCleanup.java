@@ -353,9 +353,22 @@ final class SessionCleanup {
 
     private void onDetached(Resource resource) {
         resource.attachedSessions--;
+        beginLifespan(resource);
+    }
+
+    /** Makes a sequence end like any other resource, as soon as nobody uses it. */
+    void forget(Resource sequence) {
+        sequence.lifespanMillis = 0;
+        beginLifespan(sequence);
+        table.update(sequence);
+    }
+
+    private void beginLifespan(Resource resource) {
         if (resource.attachedSessions == 0) {
             long lifespanMillis = resource.lifespanMillis > 0 ? resource.lifespanMillis : DEFAULT_LIFESPAN_MILLIS;
-            resource.idleDeadlineMicros = table.context.nowMicros + (lifespanMillis + LINGER_MILLIS) * 1000;
+            resource.idleDeadlineMicros = resource.isPermanent(table.state.rules)
+                    ? Long.MAX_VALUE
+                    : table.context.nowMicros + (lifespanMillis + LINGER_MILLIS) * 1000;
         }
     }
 }

@@ -197,6 +197,11 @@ public record TableRules(int level) {
                 + "; upgrade every server to flomd 2.0.0 or later, and let the table level rise";
     }
 
+    /** Whether a sequence can be kept for ever, and an operator can end that. */
+    public boolean keepsSequences() {
+        return level >= 8;
+    }
+
     /** Whether a question about an unknown job creates a record even if no call can be behind it. */
     boolean recordsBareQuestions() {
         return level < 8;

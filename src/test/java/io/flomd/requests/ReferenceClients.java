@@ -271,7 +271,9 @@ final class ReferenceClients {
                 part.quantity(),
                 part.element(),
                 part.creates(),
-                part.lifespanHours() * 3_600_000,
+                part.lifespanHours() == 0 && part.name().matches("_[sS]_.*")
+                        ? Integer.MAX_VALUE
+                        : part.lifespanHours() * 3_600_000,
                 parent);
     }
 

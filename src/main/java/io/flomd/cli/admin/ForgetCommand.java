@@ -10,10 +10,15 @@ import io.flomd.cli.terminal.Output;
 import io.flomd.http.HttpCall;
 import io.flomd.json.JsonObject;
 import io.flomd.json.JsonStream;
+import io.flomd.resource.ResourceType;
+import io.flomd.resource.UserInputName;
 import io.flomd.text.EscapedText;
 import java.io.IOException;
 
-/** {@code flom --forget NAME --reason TEXT}: removes the records of a scheduled job, or of all below a path. */
+/**
+ * {@code flom --forget NAME --reason TEXT}: removes the records of a scheduled job, or of all below a path, or a
+ * sequence.
+ */
 public record ForgetCommand(ServiceHttp http, CommandLine line, Output output) {
     public int run() throws CommandFailure {
         String reason = line.text(Options.REASON);
@@ -26,6 +31,12 @@ public record ForgetCommand(ServiceHttp http, CommandLine line, Output output) {
             return forgetBelow(CommandSettings.shownName(typed.substring(0, typed.length() - 1)), reason);
         }
         String name = CommandSettings.shownName(typed);
+        if (UserInputName.of(name).type() == ResourceType.SEQUENCE) {
+            ReleaseCommand.requireChanged(http.asOperator(
+                    "DELETE", "/api/v1/sequences/" + HttpCall.encode(name) + "?reason=" + HttpCall.encode(reason)));
+            output.out(EscapedText.of(name) + " begins at 1 again once nobody has used it for two seconds.");
+            return ExitStatus.OK;
+        }
         ReleaseCommand.requireChanged(
                 http.asOperator("DELETE", ServiceHttp.jobPath(name) + "?reason=" + HttpCall.encode(reason)));
         output.out("Forgot the runs of " + EscapedText.of(name) + ". Its next caller runs the job.");

@@ -47,7 +47,7 @@ public final class Options {
     public static final Option.Int RESOURCE_IDLE_LIFESPAN = add(ofFlom(OptionGroup.LOCK, "resource-idle-lifespan")
             .letter('i')
             .key(FlomConfKey.RESOURCE_IDLE_LIFESPAN)
-            .byDefault("0")
+            .byDefault("0, but for ever for a sequence")
             .integer(Argument.TIME, "How long the server remembers an unused resource."));
     public static final Option.YesNo NAME_HINT = add(own(OptionGroup.LOCK, "name-hint")
             .key(FlomConfKey.NAME_HINT)
@@ -183,7 +183,7 @@ public final class Options {
             .flag("Free the revoked lock at once, without time for its holder to stop."));
     public static final Option.Text FORGET = add(own(OptionGroup.OPERATE, "forget")
             .selects(Action.FORGET)
-            .text(Argument.NAME, "Remove the records of a scheduled job, or of all below PATH/ (needs --reason)."));
+            .text(Argument.NAME, "Forget a scheduled job, all jobs below PATH/, or a sequence (needs --reason)."));
     public static final Option.Text PAUSE = add(own(OptionGroup.OPERATE, "pause")
             .selects(Action.PAUSE)
             .text(Argument.NAME, "Pause a scheduled job, or all jobs below a path (needs --for and --reason)."));

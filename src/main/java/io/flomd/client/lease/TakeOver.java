@@ -10,6 +10,7 @@ import io.flomd.client.failover.Call;
 import io.flomd.client.lease.LeaseSession.Reserved;
 import io.flomd.client.transport.Times;
 import io.flomd.http.HttpCall;
+import io.flomd.resource.Lifespans;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TokenText;
 import io.flomd.wire.ReturnCode;
@@ -82,7 +83,7 @@ public record TakeOver(
                 + "&poll=0s"
                 + time("hold", request.holdMillis())
                 + time("keep", request.keepMillis())
-                + time("lifespan", request.lifespanMillis());
+                + time("lifespan", request.lifespanMillis() == Lifespans.FOREVER ? 0 : request.lifespanMillis());
     }
 
     private static String time(String parameter, long millis) {

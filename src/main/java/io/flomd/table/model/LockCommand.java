@@ -264,7 +264,10 @@ public sealed interface LockCommand
         }
     }
 
-    /** Removes the records of a scheduled job, unless it is running. From table level 6 on. */
+    /**
+     * Removes the records of a scheduled job, unless it is running. From table level 6 on. From level 8 on, the name of
+     * a sequence ends its lifespan.
+     */
     record ForgetJob(ResourceName job, long nowMicros) implements LockCommand {
         @Override
         public void accept(Handler handler) {

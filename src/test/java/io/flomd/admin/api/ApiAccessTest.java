@@ -37,6 +37,7 @@ class ApiAccessTest {
             GET    | /api/v1/jobs/a                    | 404       | 401            | 404    | 403    | 404
             DELETE | /api/v1/jobs/a?reason=x           | 401       | 401            | 403    | 403    | 404
             DELETE | /api/v1/jobs/a/below?reason=x     | 401       | 401            | 403    | 403    | 404
+            DELETE | /api/v1/sequences/a?reason=x      | 401       | 401            | 403    | 403    | 404
             PUT    | /api/v1/jobs/a/pause?for=1h&reason=x | 401    | 401            | 403    | 403    | 404
             DELETE | /api/v1/jobs/a/pause              | 401       | 401            | 403    | 403    | 404
             GET    | /api/v1/graph                     | 200       | 401            | 200    | 403    | 200
