@@ -12,10 +12,10 @@ public interface JobLock {
     /** Takes the lock, or throws as {@link FlomClient#acquire} does. */
     void acquire(LockRequest request, ServerWait wait) throws InterruptedException;
 
-    /** @throws LockLostException if the lock is lost */
+    /** Throws a {@link LockLostException} if the lock is lost. */
     void requireHeld();
 
-    /** @throws LockLostException if the lock is lost */
+    /** Releases the lock, and throws a {@link LockLostException} if it was lost. */
     void release();
 
     /** A lock that belongs to no framework. */

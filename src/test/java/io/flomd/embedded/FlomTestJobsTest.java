@@ -23,7 +23,7 @@ class FlomTestJobsTest {
     private static final LockRequest INVOICE = LockRequest.ofText("/invoice");
 
     /** It is about noon in this zone, so no test crosses midnight. */
-    private static final OncePer DAILY = OncePer.period("day")
+    private final OncePer daily = OncePer.period("day")
             .inZone(ZoneOffset.ofHours(12 - LocalTime.now(ZoneOffset.UTC).getHour()));
 
     @ImportAutoConfiguration({FlomClientAutoConfiguration.class, EmbeddedServerAutoConfiguration.class})
@@ -37,19 +37,19 @@ class FlomTestJobsTest {
 
     @RepeatedTest(2)
     void eachTestStartsWithoutRecords() throws Exception {
-        assertThat(client.runOnce(REPORT, DAILY, lock -> {})).isTrue();
+        assertThat(client.runOnce(REPORT, daily, lock -> {})).isTrue();
         assertThat(client.runOnce(INVOICE, OncePer.runId("42"), lock -> {})).isTrue();
-        assertThat(client.runOnce(REPORT, DAILY, lock -> {})).isFalse();
+        assertThat(client.runOnce(REPORT, daily, lock -> {})).isFalse();
     }
 
     @Test
     void nextPeriodMakesAFailedJobDueAndKeepsRunIds() throws Exception {
         client.runOnce(INVOICE, OncePer.runId("42"), lock -> {});
-        assertThatThrownBy(() -> client.runOnce(REPORT, DAILY, lock -> jobs.beginNextPeriod()))
+        assertThatThrownBy(() -> client.runOnce(REPORT, daily, lock -> jobs.beginNextPeriod()))
                 .hasMessageContaining("the job '/report' is still running");
-        assertThatThrownBy(() -> client.runOnce(REPORT, DAILY, lock -> {})).isInstanceOf(JobFailedException.class);
+        assertThatThrownBy(() -> client.runOnce(REPORT, daily, lock -> {})).isInstanceOf(JobFailedException.class);
         jobs.beginNextPeriod();
-        assertThat(client.runOnce(REPORT, DAILY, lock -> {})).isTrue();
+        assertThat(client.runOnce(REPORT, daily, lock -> {})).isTrue();
         assertThat(client.runOnce(INVOICE, OncePer.runId("42"), lock -> {})).isFalse();
     }
 }

@@ -236,9 +236,9 @@ final class JobTraces {
         add(new LeaseCommand.Acquire(
                 caller.key, 1, nowMicros, Wish.of("/e", "e").request(), LockTimes.NONE));
         for (int round = 0; round < 60; round++) {
-            wallMillis += random.nextInt(oneIn(8) ? 100 : 14) * 60 * MINUTE_MILLIS;
+            wallMillis += random.nextInt(oneIn(8) ? 100 : 14) * 60L * MINUTE_MILLIS;
             if (oneIn(6)) {
-                long until = wallMillis + random.nextInt(3) * 1_440 * MINUTE_MILLIS;
+                long until = wallMillis + random.nextInt(3) * 1_440L * MINUTE_MILLIS;
                 add(new LockCommand.PauseJobs(
                         new JobPause(ResourceName.of(oneIn(2) ? "e" : "/e"), until, "why"), nowMicros, wallMillis));
             }
