@@ -221,8 +221,10 @@ podDisruptionBudget:
   maxUnavailable: 0
 
 networkPolicy:
-  # -- Creates a NetworkPolicy that allows only the traffic listed below. It cannot be combined with host networking.
-  enabled: false
+  # -- `lockPort` admits only `lockFrom` and labelled namespaces to the lock port, and leaves other traffic alone. `true`
+  # allows only the traffic listed below, and `false` creates no NetworkPolicy. If empty, it is `lockPort`, or `false`
+  # with host networking or an external Service.
+  enabled: null
   # -- Peers allowed to reach the lock port, in the format of a NetworkPolicy's `from`. The default allows the release's
   # namespace, and an empty list allows nobody. External clients need an `ipBlock`.
   # If the server has a token for clients, these peers may also reach httpPort.

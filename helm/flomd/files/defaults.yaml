@@ -87,7 +87,7 @@ securityContext:
       - ALL
 podDisruptionBudget.enabled: false
 podDisruptionBudget.maxUnavailable: 0
-networkPolicy.enabled: false
+networkPolicy.enabled: null
 networkPolicy.lockFrom:
   - podSelector: {}
 networkPolicy.scrapeFrom: []

@@ -63,8 +63,10 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
 {{- include "flomd.refuseTwice" (dict "value" "extraEnv" "key" "name" "own" (include "flomd.env" .) "extra" .Values.extraEnv) -}}
 {{- include "flomd.refuseTwice" (dict "value" "extraVolumes" "key" "name" "own" (include "flomd.volumes" .) "extra" .Values.extraVolumes) -}}
 {{- include "flomd.refuseTwice" (dict "value" "extraVolumeMounts" "key" "mountPath" "own" (include "flomd.volumeMounts" .) "extra" .Values.extraVolumeMounts) -}}
-{{- if and .Values.networkPolicy.enabled (include "flomd.hostNetwork" .) -}}
-{{- fail "networkPolicy.enabled: a NetworkPolicy does not apply to a pod that uses host networking (discovery.mode: hostNetwork); use the node's firewall" -}}
+{{- include "flomd.refuseIneffectivePolicy" . -}}
+{{- $repository := .Values.image.repository -}}
+{{- if and (contains ":" (base $repository)) (or (contains "@" $repository) (not .Values.image.digest)) -}}
+{{- fail (printf "image.repository: %s includes a tag or a digest. Move it to image.tag or image.digest" $repository) -}}
 {{- end -}}
 {{- with .Values.discovery.serviceName -}}
   {{- if not (regexMatch "^([A-Za-z0-9]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?[.])+$" (printf "%s." .)) -}}
@@ -101,9 +103,6 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
 {{- if and .Values.ingress.enabled $issued .Values.ingress.tlsSecret (eq .Values.ingress.tlsSecret (include "flomd.tlsSecret" .)) -}}
 {{- fail (printf "ingress.tlsSecret: %s is also the Secret of the certificate for the lock port (tls.issuer or tls.existingSecret), and one certificate would replace the other. Use a different name" .Values.ingress.tlsSecret) -}}
 {{- end -}}
-{{- if and .Values.ingress.enabled .Values.networkPolicy.enabled (not .Values.networkPolicy.adminFrom) -}}
-{{- fail "networkPolicy.adminFrom: must not be empty, or the ingress controller cannot reach flomd. List the controller's pods, as in a NetworkPolicy's from field" -}}
-{{- end -}}
 {{- if lt (int .Values.terminationGracePeriodSeconds) (add 10 (int .Values.preStopSeconds)) -}}
 {{- fail (printf "terminationGracePeriodSeconds: %d leaves no time to shut down. It must be at least preStopSeconds (%d) + 10" (int .Values.terminationGracePeriodSeconds) (int .Values.preStopSeconds)) -}}
 {{- end -}}
@@ -133,6 +132,7 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
 {{- end -}}
 {{- $settings := dict -}}
 {{- include "flomd.flat" (dict "into" $settings "from" .Values.config "at" "") -}}
+{{- include "flomd.refuseMisplaced" (dict "root" . "settings" $settings) -}}
 {{- range $path, $instead := include "flomd.decided" . | fromYaml -}}
   {{- $name := include "flomd.plain" $path -}}
   {{- if hasKey $settings $name -}}
@@ -156,6 +156,24 @@ flom.tls.{{ . }}: the chart takes it from the Secret of tls.existingSecret or tl
 {{- $clients := default (get $settings "server.ssl.clientauth") (get $settings (printf "%s.clientauth" $prefix)) | toString | lower -}}
 {{- if and (eq $clients "need") (eq (include "flomd.scheme" (list . (include "flomd.metersPort" .))) "HTTPS") -}}
 {{- fail "config.server.ssl.client-auth: need would reject the Kubernetes probes, which have no client certificate. Use want, or set service.managementPort with config.management.server.ssl.enabled: false" -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Rejects a server setting that is not below flom, unless a placeholder refers to it.
+Argument: (dict "root" $ "settings" FLATTENED).
+*/}}
+{{- define "flomd.refuseMisplaced" -}}
+{{- $settings := .settings -}}
+{{- $texts := include "flomd.plain" (toJson (list .root.Values.config .root.Values.extraEnv)) -}}
+{{- range $setting := .root.Files.Get "files/settings.txt" | trim | splitList "\n" -}}
+  {{- $short := trimPrefix "flom." (trim $setting) -}}
+  {{- range $written := list $short (printf "flomd.%s" $short) -}}
+    {{- $name := $written | replace "-" "" -}}
+    {{- if and (hasKey $settings $name) (not (contains (printf "${%s" $name) $texts)) -}}
+      {{- fail (printf "config.%s has no effect: write it as config.%s" $written $setting) -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 {{- end -}}
 

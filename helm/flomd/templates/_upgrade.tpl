@@ -49,12 +49,17 @@ Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everyth
 {{- end -}}
 
 {{/*
-Refuses a server in memory that its owner may not have chosen. It was the default of earlier charts, and --reuse-values
-replaces this chart's defaults with theirs. The check must run before the missing defaults are restored.
+Refuses a server in memory or an open lock port that its owner may not have chosen. They were the defaults of earlier
+charts, and --reuse-values replaces this chart's defaults with theirs. The check must run before the missing defaults
+are restored.
 */}}
 {{- define "flomd.refuseEarlierDefaults" -}}
 {{- if and (not .Values.defaultsVersion) .Values.cluster (not (include "flomd.persistent" .)) -}}
 {{- fail "--reuse-values would keep the earlier chart's default, a server that loses its locks when it restarts. Use --reset-then-reuse-values instead (see src/docs/upgrading.md#a-release-without-a-volume)" -}}
+{{- end -}}
+{{- $isOpen := eq (get (.Values.networkPolicy | default dict) "enabled" | toString) "false" -}}
+{{- if and (not .Values.defaultsVersion) $isOpen (not (include "flomd.exposed" .)) -}}
+{{- fail (printf "--reuse-values would keep the earlier chart's default, a lock port that every pod can reach. Use --reset-then-reuse-values instead. %s" (include "flomd.policyChoice" .)) -}}
 {{- end -}}
 {{- end -}}
 

@@ -1,5 +1,7 @@
 {{- include "flomd.defaults" . -}}
-{{- if .Values.networkPolicy.enabled }}
+{{- include "flomd.refuseUnchosenPolicy" . -}}
+{{- $restricted := include "flomd.restricted" . -}}
+{{- if $restricted }}
 {{- $separate := gt (int .Values.service.managementPort) 0 }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -11,7 +13,9 @@ spec:
       {{- include "flomd.selectorLabels" . | nindent 6 }}
   policyTypes:
     - Ingress
+    {{- if eq $restricted "all" }}
     - Egress
+    {{- end }}
   ingress:
     # The helm test pod.
     - from:
@@ -29,6 +33,39 @@ spec:
         - port: management
           protocol: TCP
         {{- end }}
+  {{- if eq $restricted "lockPort" }}
+    # Lock clients.
+    - from:
+        {{- $labelled := dict "namespaceSelector" (dict "matchLabels" (dict (include "flomd.clientLabel" .) "true")) }}
+        {{- append .Values.networkPolicy.lockFrom $labelled | toYaml | nindent 8 }}
+      ports:
+        - port: locks
+          protocol: TCP
+    # All other ports stay open, including those of sidecars. The names serve network plugins that ignore endPort.
+    - ports:
+        - port: http
+          protocol: TCP
+        {{- if $separate }}
+        - port: management
+          protocol: TCP
+        {{- end }}
+        {{- if .Values.cluster.enabled }}
+        - port: nodes
+          protocol: TCP
+        {{- end }}
+        {{- $lockPort := int .Values.service.lockPort }}
+        {{- if gt $lockPort 1 }}
+        - port: 1
+          endPort: {{ sub $lockPort 1 }}
+          protocol: TCP
+        {{- end }}
+        {{- if lt $lockPort 65535 }}
+        - port: {{ add1 $lockPort }}
+          endPort: 65535
+          protocol: TCP
+        {{- end }}
+        - protocol: UDP
+  {{- else }}
     {{- if .Values.cluster.enabled }}
     # The other nodes.
     - from:
@@ -100,5 +137,6 @@ spec:
   {{- else }}
   egress:
     {{- toYaml .Values.networkPolicy.egress | nindent 4 }}
+  {{- end }}
   {{- end }}
 {{- end }}

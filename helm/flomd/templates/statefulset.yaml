@@ -29,7 +29,10 @@ spec:
     # Keep the volumes even if the cluster is scaled to zero.
     whenScaled: Retain
   volumeClaimTemplates:
-    - metadata:
+    # Kubernetes adds apiVersion and kind, so Argo CD would report a difference without them.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes:

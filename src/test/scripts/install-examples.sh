@@ -141,7 +141,7 @@ git -c safe.directory="$PWD" archive --prefix="$earlier_commit/" "$earlier_commi
 earlier=$work/$earlier_commit/helm/flomd
 
 for nodes in 1 3; do
-    install "rollback-$earlier_commit-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes"
+    install "rollback-$earlier_commit-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes,networkPolicy.enabled=false"
     before=$(settings; secrets)
     follow src/docs/upgrading.md "max-level=$earlier_level"
     settings | grep "max-level: $earlier_level"
@@ -154,7 +154,7 @@ for nodes in 1 3; do
 done
 
 for nodes in 1 3; do
-    install "values-$earlier_commit-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes"
+    install "values-$earlier_commit-$nodes" "$earlier" --set "cluster.enabled=true,cluster.nodes=$nodes,networkPolicy.enabled=true"
     for option in '' --reuse-values --reset-then-reuse-values; do
         upgrade ${option:+"$option"}
         [ "$(layout)" = "$nodes:data" ]
@@ -164,6 +164,18 @@ for nodes in 1 3; do
 done
 refused 'is a cluster of 3 nodes' upgrade --set-string "image.tag=$TAG"
 passed 'an upgrade that forgets the values of a cluster is refused'
+
+install "open-$earlier_commit" "$earlier" --set cluster.enabled=true,cluster.nodes=1
+for option in '' --reuse-values --reset-then-reuse-values; do
+    refused networkPolicy.enabled=lockPort upgrade ${option:+"$option"}
+done
+refused NotFound kubectl get networkpolicy flomd
+upgrade --reset-then-reuse-values --set networkPolicy.enabled=lockPort
+[ "$(field networkpolicy/flomd '.spec.policyTypes[*]')" = Ingress ]
+upgrade --set cluster.enabled=true,cluster.nodes=1
+helm rollback flomd 1
+refused NotFound kubectl get networkpolicy flomd
+passed 'an upgrade closes the lock port only if its owner chooses that'
 
 install "memory-$earlier_commit" "$earlier"
 before=$(settings; field statefulset/flomd .spec)
@@ -177,7 +189,7 @@ refused 'updates to statefulset spec for fields other than' \
 [ "$(kubectl get statefulset,pod,pvc -o name | xargs)" = 'statefulset.apps/flomd pod/flomd-0' ]
 passed 'without a choice, neither Helm nor a rendered chart changes a server in memory'
 
-install "choice-$earlier_commit" "$earlier"
+install "choice-$earlier_commit" "$earlier" --set networkPolicy.enabled=false
 follow src/docs/upgrading.md cluster.enabled=false
 upgrade --reuse-values
 [ "$(layout)" = 1: ]
@@ -192,6 +204,7 @@ for values in "$earlier/values.yaml" "$earlier"/examples/*.yaml; do
     before=$(secrets)
     choice=()
     [ -n "$(field statefulset '.items[0].spec.volumeClaimTemplates')" ] || choice=(--set cluster.enabled=false)
+    [ -n "$(kubectl get networkpolicy -o name)" ] || choice+=(--set networkPolicy.enabled=false)
     upgrade --reset-then-reuse-values "${choice[@]}"
     helm rollback flomd 1
     upgrade -f "$values" "${choice[@]}"

@@ -79,7 +79,7 @@ break_pod() {
 upgrade_and_roll_back() {
     local before
     before=$(secrets)
-    upgrade --set-string "image.tag=$tag"
+    upgrade --set-string "image.tag=$tag" --set networkPolicy.enabled=lockPort
     ready; runs "$tag"; "$@"
     [ "$(secrets)" = "$before" ]
     helm test flomd --logs | grep 'flomd works'
@@ -108,7 +108,7 @@ node() { upgrade_nodes 1; }
 cluster() {
     upgrade_nodes 3
     # The pods keep the earlier image, and are replaced together when the node secret changes.
-    upgrade --set updateStrategy.type=OnDelete
+    upgrade --set updateStrategy.type=OnDelete --set networkPolicy.enabled=lockPort
     rotate_and_roll_back
     held
 }

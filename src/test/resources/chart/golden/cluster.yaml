@@ -1,4 +1,52 @@
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: flomd
+  namespace: locking
+  labels:
+    app.kubernetes.io/component: server
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: flomd
+      app.kubernetes.io/instance: flomd
+      app.kubernetes.io/component: server
+  policyTypes:
+    - Ingress
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: flomd
+              app.kubernetes.io/instance: flomd
+              app.kubernetes.io/component: test
+      ports:
+        - port: locks
+          protocol: TCP
+        - port: http
+          protocol: TCP
+    - from:
+        - podSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              locking.flomd.io/client: 'true'
+      ports:
+        - port: locks
+          protocol: TCP
+    - ports:
+        - port: http
+          protocol: TCP
+        - port: nodes
+          protocol: TCP
+        - port: 1
+          endPort: 28014
+          protocol: TCP
+        - port: 28016
+          endPort: 65535
+          protocol: TCP
+        - protocol: UDP
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -276,7 +324,9 @@ spec:
     whenDeleted: Retain
     whenScaled: Retain
   volumeClaimTemplates:
-    - metadata:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes:

@@ -95,6 +95,16 @@ class ChartRefusalsTest {
             replicaCount: 2                                      | replicaCount: cannot run 2 pods: each would have its own lock table
             replicaCount: 3                                      | could grant the same lock. Use 0 or 1
             {discovery: {mode: hostNetwork}, networkPolicy: {enabled: true}} | networkPolicy.enabled: a NetworkPolicy does not apply to a pod that uses host networking
+            {service: {type: NodePort}, networkPolicy: {enabled: lockPort}} | networkPolicy.enabled: lockPort cannot be used with service.type NodePort
+            {service: {type: NodePort}, networkPolicy: {lockFrom: []}} | networkPolicy.lockFrom: has no effect here. Set networkPolicy.enabled to true
+            networkPolicy: {adminFrom: [{podSelector: {}}]}      | networkPolicy.adminFrom: has no effect here. Set networkPolicy.enabled to true
+            config: {cluster: {restart-grace: 10m}}              | config.cluster.restart-grace has no effect: write it as config.flom.cluster.restart-grace
+            config: {server.drainTimeout: 0s}                    | write it as config.flom.server.drain-timeout
+            config: {flomd: {access: {rules: [deny]}}}           | write it as config.flom.access.rules
+            podSecurityContext: null                             | podSecurityContext: null would not remove the defaults. Set single keys to null
+            securityContext: null                                | securityContext: null would not remove the defaults
+            resources: null                                      | resources: null would not remove the defaults
+            image: {repository: "a.example:5000/flomd:1.3.0"}    | image.repository: a.example:5000/flomd:1.3.0 includes a tag or a digest. Move it to image.tag
             {preStopSeconds: 20, terminationGracePeriodSeconds: 29} | terminationGracePeriodSeconds: 29 leaves no time to shut down. It must be at least preStopSeconds (20) + 10
             ingress: {enabled: true}                             | ingress.host: must not be empty. Set it to a host name
             {ingress: {enabled: true, host: a.b}, networkPolicy: {enabled: true}} | networkPolicy.adminFrom: must not be empty, or the ingress controller

@@ -78,6 +78,30 @@ class ChartUpgradesTest {
     }
 
     @Test
+    void rejectsOpenLockPortThatEarlierDefaultsSelect() {
+        String earlier = "defaultsVersion: null\nnetworkPolicy: {enabled: false}\n";
+        assertThatThrownBy(() -> Chart.renderValues(earlier))
+                .hasMessageContaining("a lock port that every pod can reach. Use --reset-then-reuse-values");
+        assertThat(Chart.renderValues(earlier + "service: {type: NodePort}").plain())
+                .containsKey("StatefulSet/flomd");
+    }
+
+    @Test
+    void addsDefaultPolicyToExistingReleaseOnlyIfItIsChosen() {
+        String service = "global:\n  Service: {flomd: {kind: Service}}\n";
+        assertThatThrownBy(() -> Chart.renderValues(service))
+                .hasMessageContaining("kubectl label namespace NAME locking.flomd.io/client=true")
+                .hasMessageContaining("--set networkPolicy.enabled=lockPort")
+                .hasMessageContaining("--set networkPolicy.enabled=false");
+        assertThat(Chart.renderValues(service + "networkPolicy: {enabled: lockPort}")
+                        .plain())
+                .containsKey("NetworkPolicy/flomd");
+        assertThat(Chart.renderValues(service + "  NetworkPolicy: {flomd: {kind: NetworkPolicy}}")
+                        .plain())
+                .containsKey("NetworkPolicy/flomd");
+    }
+
+    @Test
     void rejectsUpgradeThatForgetsValuesOfCluster() {
         String spec = "replicas: 3, volumeClaimTemplates: [{a: b}]";
         assertThatThrownBy(() -> Chart.renderValues(withOld("StatefulSet", "flomd", RELEASE_LABELS, spec, "{}")))

@@ -83,6 +83,8 @@ class ChartValuesTest {
             }
             parent.put(names[names.length - 1], null);
         }
+        // The chart refuses null for these.
+        empty.keySet().removeAll(List.of("podSecurityContext", "securityContext", "resources"));
         // Use an existing Secret, because generated tokens would differ between the two renderings.
         empty.put("tokens", Map.of("existingSecret", "t"));
         assertThat(Chart.renderValues(Yamls.dump(empty)).plain())
@@ -137,7 +139,7 @@ class ChartValuesTest {
     @ParameterizedTest
     @CsvSource({
         "default, kubectl -n locking exec pod/flomd-0 -- flom -a 127.0.0.1 -p 28015",
-        "default, networkPolicy.enabled",
+        "default, kubectl label namespace NAME locking.flomd.io/client=true",
         "default, kubectl -n locking get secret flomd-tokens -o jsonpath='{.data.operator-token}' | base64 -d",
         "default, kubectl -n locking exec pod/flomd-0 -- flom --console",
         "default, kubectl -n locking port-forward pod/flomd-0 8080 &",
@@ -156,7 +158,8 @@ class ChartValuesTest {
     @Test
     void installationNotesReflectNetworkAccessSettings() {
         assertThat(Chart.install(Chart.values("console"))).contains("https://locks.example.com/");
-        assertThat(Chart.install(Chart.values("guarded"))).doesNotContain("Any client that can reach");
+        assertThat(Chart.install("{}")).doesNotContain("Any client that can reach");
+        assertThat(Chart.install("service: {type: NodePort}")).contains("Any client that can reach");
         assertThat(Chart.install(Chart.values("host-network"))).contains("Use the host's firewall");
         assertThat(Chart.install("replicaCount: 0")).contains("flomd is not running");
     }

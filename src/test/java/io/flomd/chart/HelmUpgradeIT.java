@@ -8,6 +8,7 @@ import io.flomd.testing.SystemRequirements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ class HelmUpgradeIT {
 
     private static final String UPGRADING = "src/docs/upgrading.md";
     private static final String OPTIONS = " --disable-openapi-validation ";
+    private static final String OPEN = " --set networkPolicy.enabled=false";
 
     @TempDir
     private Path folder;
@@ -64,7 +66,7 @@ class HelmUpgradeIT {
     void upgradesFromLatestReleaseWithoutDeletingObjects(String options) {
         String values = options.replace(
                 "EXAMPLES", folder.resolve("helm/flomd/examples").toString());
-        installEarlier(Releases.LATEST, values);
+        installEarlier(Releases.LATEST, values + OPEN);
         succeed("helm upgrade flomd helm/flomd --reset-then-reuse-values --set-string image.tag=next" + OPTIONS);
         assertThat(api.takeChanges())
                 .contains("CHANGE StatefulSet/flomd")
@@ -72,9 +74,23 @@ class HelmUpgradeIT {
     }
 
     @ParameterizedTest
+    @CsvSource({"lockPort, true", "false, false"})
+    void upgradesReleaseWithOpenLockPortOnlyWithAChoice(String choice, boolean hasPolicy) {
+        installEarlier(Releases.LATEST, "--set cluster.enabled=true");
+        String upgrade = "helm upgrade flomd helm/flomd" + OPTIONS;
+        String chosen = "--set networkPolicy.enabled=" + choice;
+        for (String option : List.of("", "--reuse-values", "--reset-then-reuse-values")) {
+            assertThat(refusal(upgrade + option)).contains("locks.flomd.io/client=true", chosen);
+        }
+        succeed(upgrade + "--reset-then-reuse-values " + chosen);
+        succeed(upgrade + "--reuse-values");
+        assertThat(api.objects().containsKey("NetworkPolicy/flomd")).isEqualTo(hasPolicy);
+    }
+
+    @ParameterizedTest
     @CsvSource({BELOW_TABLE_LEVEL_7 + ", auto", Releases.LATEST + ", 6"})
     void upgradesClusterBelowTableLevel7OnlyByStoppingAllPods(String release, String maxLevel) {
-        installEarlier(release, "--set cluster.enabled=true,config.flom.cluster.max-level=" + maxLevel);
+        installEarlier(release, "--set cluster.enabled=true,config.flom.cluster.max-level=" + maxLevel + OPEN);
         String unheld = OPTIONS + "--set config.flom.cluster.max-level=auto ";
         assertThat(refusal("helm upgrade flomd helm/flomd --reset-then-reuse-values" + unheld))
                 .contains("--set replicaCount=0");
@@ -94,7 +110,7 @@ class HelmUpgradeIT {
 
     @Test
     void keepsSecretsOfEarlierManifestOnceTheyAreMarked() {
-        installEarlier(SECRETS_IN_MANIFEST, "--set cluster.enabled=true,cluster.nodes=1");
+        installEarlier(SECRETS_IN_MANIFEST, "--set cluster.enabled=true,cluster.nodes=1" + OPEN);
         Object tokens = api.objects().get("Secret/flomd-tokens").get("data");
         Object nodes = api.objects().get("Secret/flomd-nodes").get("data");
         assertThat(refusal("helm upgrade flomd helm/flomd --reset-then-reuse-values" + OPTIONS))

@@ -42,6 +42,8 @@ final class KubernetesApi implements AutoCloseable {
                     "services", "Service"),
             "apps/v1",
             Map.of("deployments", "Deployment", "statefulsets", "StatefulSet"),
+            "networking.k8s.io/v1",
+            Map.of("networkpolicies", "NetworkPolicy"),
             "policy/v1",
             Map.of("poddisruptionbudgets", "PodDisruptionBudget"));
     /** The fields of a StatefulSet's {@code spec} that may be changed. */
@@ -221,16 +223,28 @@ final class KubernetesApi implements AutoCloseable {
     }
 
     private static void refuseImmutable(Map<String, Object> old, Map<String, Object> changed) {
-        Map<String, Object> before = new LinkedHashMap<>(old);
-        Map<String, Object> after = new LinkedHashMap<>(changed);
-        before.keySet().removeAll(MUTABLE);
-        after.keySet().removeAll(MUTABLE);
-        if (!before.equals(after)) {
+        if (!immutablePart(old).equals(immutablePart(changed))) {
             throw new Refusal(
                     422,
                     "Invalid",
                     "spec: Forbidden: updates to statefulset spec for fields other than " + MUTABLE + " are forbidden");
         }
+    }
+
+    /** Kubernetes does not compare the {@code apiVersion} and {@code kind} of a claim template. */
+    private static Map<String, Object> immutablePart(Map<String, Object> spec) {
+        Map<String, Object> part = new LinkedHashMap<>(spec);
+        part.keySet().removeAll(MUTABLE);
+        part.computeIfPresent(
+                "volumeClaimTemplates",
+                (key, claims) -> Yamls.list(claims).stream()
+                        .map(claim -> {
+                            Map<String, Object> compared = new LinkedHashMap<>(Yamls.map(claim));
+                            compared.keySet().removeAll(List.of("apiVersion", "kind"));
+                            return compared;
+                        })
+                        .toList());
+        return part;
     }
 
     private static boolean isSelected(Map<String, Object> object, String query) {

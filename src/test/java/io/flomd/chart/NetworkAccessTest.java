@@ -3,6 +3,7 @@ package io.flomd.chart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
@@ -11,6 +12,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.IngressSpec;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import java.util.List;
@@ -24,6 +26,58 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests which peers can reach each port, and which pods and Services the chart's other objects select. */
 class NetworkAccessTest {
     private static final String NAMESPACE_NAME = "kubernetes.io/metadata.name";
+
+    @Test
+    void admitsOnlyOwnAndLabelledNamespacesToLockPortByDefault() {
+        NetworkPolicy policy = Chart.render(Chart.DEFAULT).one(NetworkPolicy.class);
+        assertThat(policy.getSpec().getIngress())
+                .filteredOn(rule ->
+                        rule.getPorts().stream().anyMatch(port -> shown(port).equals("TCP locks")))
+                .allSatisfy(rule -> assertThat(rule.getFrom()).isNotEmpty())
+                .flatExtracting(NetworkPolicyIngressRule::getFrom)
+                .filteredOn(peer -> !isTestPod(peer))
+                .satisfiesExactly(
+                        own -> assertThat(own).isEqualTo(new NetworkPolicyPeer(null, null, new LabelSelector())),
+                        other -> assertThat(inNamespace(other, "locking.flomd.io/client", "true"))
+                                .isTrue());
+        assertThat(Chart.install("{}")).contains("kubectl label namespace NAME locking.flomd.io/client=true");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {}                              | TCP http, TCP 1-28014, TCP 28016-65535, UDP
+            cluster: {enabled: true}        | TCP http, TCP nodes, TCP 1-28014, TCP 28016-65535, UDP
+            service: {managementPort: 8081} | TCP http, TCP management, TCP 1-28014, TCP 28016-65535, UDP
+            service: {lockPort: 65535}      | TCP http, TCP 1-65534, UDP
+            """)
+    void leavesOtherPortsAndOutgoingTrafficOpenByDefault(String values, String ports) {
+        NetworkPolicy policy = Chart.renderValues(values).one(NetworkPolicy.class);
+        assertThat(policy.getSpec().getPolicyTypes()).containsExactly("Ingress");
+        assertThat(policy.getSpec().getIngress())
+                .filteredOn(rule -> rule.getFrom().isEmpty())
+                .flatExtracting(NetworkPolicyIngressRule::getPorts)
+                .map(NetworkAccessTest::shown)
+                .containsExactly(ports.split(", "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "networkPolicy: {enabled: false}",
+                "discovery: {mode: hostNetwork}",
+                "service: {type: LoadBalancer}",
+                "service: {type: NodePort}"
+            })
+    void omitsDefaultPolicyWhenDisabledOrWhenClientsAreExternal(String values) {
+        assertThat(Chart.renderValues(values).every(NetworkPolicy.class)).isEmpty();
+        assertThat(Chart.install(values)).doesNotContain("kubectl label namespace");
+    }
+
+    private static String shown(NetworkPolicyPort port) {
+        return port.getProtocol()
+                + (port.getPort() == null ? "" : " " + port.getPort().getValue())
+                + (port.getEndPort() == null ? "" : "-" + port.getEndPort());
+    }
 
     @Test
     void networkPolicyOpensOnlyRequiredPorts() {

@@ -48,6 +48,14 @@ class SettingSchemaTest {
         GoldenFiles.check(FILE, String.join("\n", lines) + "\n");
     }
 
+    /** The chart needs the names to recognize a setting that is not below {@code flom}. */
+    @Test
+    void chartListsEverySettingOfServer() throws IOException {
+        GoldenFiles.check(
+                FILE.resolveSibling("files/settings.txt"),
+                FlomKey.ALL.stream().map(key -> key.name() + "\n").collect(Collectors.joining()));
+    }
+
     /** Returns one schema definition for each section, one for {@code flom}, and one for the top level. */
     private static List<String> definitions() {
         Map<String, List<FlomKey>> sections = FlomKey.ALL.stream()
