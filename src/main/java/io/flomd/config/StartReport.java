@@ -72,7 +72,6 @@ record StartReport(
     void onReady(ApplicationReadyEvent event) {
         reportSettings(event.getApplicationContext().getEnvironment());
         effective.log();
-        reportIgnored(event.getArgs());
         reportLimits();
         reportLeases();
         reportPersistence();
@@ -87,15 +86,6 @@ record StartReport(
                 build.version(),
                 build.commit(),
                 taken == null ? "?" : taken.toMillis());
-    }
-
-    /** Warns about arguments that do not start with two dashes, because Spring silently ignores them. */
-    private static void reportIgnored(String... arguments) {
-        for (String argument : arguments) {
-            if (!argument.startsWith("--")) {
-                LOG.warn("{} on the command line has no effect: write settings as --key=value", argument);
-            }
-        }
     }
 
     private void reportSettings(ConfigurableEnvironment environment) {

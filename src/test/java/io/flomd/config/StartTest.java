@@ -355,16 +355,6 @@ public class StartTest {
     }
 
     @Test
-    void warnsAboutArgumentsThatAreNotSettings(CapturedOutput output) throws Exception {
-        try (ConfigurableApplicationContext context = start(NO_HTTP, "server.port=9000", "-Dserver.port=9000")) {
-            awaitLog(context);
-            assertThat(output)
-                    .contains("server.port=9000 on the command line has no effect: write settings as --key=value")
-                    .contains("-Dserver.port=9000 on the command line has no effect");
-        }
-    }
-
-    @Test
     void explainsThatTheNetworkInterfaceDoesNotExist(CapturedOutput output) {
         try (ConfigurableApplicationContext context = start("--flom.network.network-interface=nope0")) {
             awaitLog(context);

@@ -1,6 +1,7 @@
 package io.flomd.config.settings;
 
 import io.flomd.text.EscapedText;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -13,7 +14,9 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.PlaceholderResolutionException;
@@ -42,9 +45,10 @@ public final class IneffectiveSettingsCheck implements ApplicationContextInitial
         }
         for (PropertySource<?> source : environment.getPropertySources()) {
             if (source instanceof OriginTrackedMapPropertySource file) {
-                for (String name : file.getPropertyNames()) {
-                    refuseMisplaced(environment, file, name);
-                }
+                refuseMisplaced(environment, file, "in " + file.getName() + ": in this file,");
+            } else if (source instanceof CommandLinePropertySource<?> line) {
+                refuseStrayArguments(line);
+                refuseMisplaced(environment, line, "on the command line:");
             }
         }
     }
@@ -158,35 +162,50 @@ public final class IneffectiveSettingsCheck implements ApplicationContextInitial
         }
     }
 
-    /**
-     * Rejects a key that Spring would never bind: one under {@code flomd} instead of {@code flom}, one that is not
-     * indented under {@code flom:}, or one that is spelled like an environment variable in a file. Such a key is
-     * allowed if the real setting refers to it with a placeholder.
-     */
-    private static void refuseMisplaced(
-            ConfigurableEnvironment environment, OriginTrackedMapPropertySource file, String name) {
-        FlomKey intended = intended(file, name);
-        boolean isReferredTo = intended != null
-                && intended.valuesIn(environment).stream()
-                        .anyMatch(value -> value.getValue().toString().contains("${" + name));
-        if (intended != null && !isReferredTo) {
-            throw new StartException(EscapedText.of(
-                    name + " has no effect in " + file.getName() + ": in this file, write it as " + intended.name()));
+    /** Rejects an argument that does not start with two dashes, because Spring would ignore it. */
+    private static void refuseStrayArguments(CommandLinePropertySource<?> line) {
+        String stray = line.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME);
+        if (stray != null && !stray.isBlank()) {
+            // The text after the equals sign may be a secret.
+            throw new StartException(EscapedText.of(stray.split("=", 2)[0])
+                    + " on the command line has no effect: write settings as --key=value");
         }
     }
 
-    private static @Nullable FlomKey intended(OriginTrackedMapPropertySource file, String name) {
-        if (name.startsWith(MISTAKEN_PREFIX)) {
-            return key(name.substring(MISTAKEN_PREFIX.length()));
+    /**
+     * Rejects a key that Spring would never bind: one under {@code flomd} instead of {@code flom}, one without
+     * {@code flom}, or one that is spelled like an environment variable. Such a key is allowed if a placeholder refers
+     * to it.
+     *
+     * @param place where the keys are written, and the start of the remedy
+     */
+    private static void refuseMisplaced(
+            ConfigurableEnvironment environment, EnumerablePropertySource<?> source, String place) {
+        for (String name : source.getPropertyNames()) {
+            FlomKey intended = intended(name);
+            if (intended != null && !isReferredTo(environment, name)) {
+                throw new StartException(
+                        EscapedText.of(name + " has no effect " + place + " write it as " + intended.name()));
+            }
         }
+    }
+
+    private static boolean isReferredTo(ConfigurableEnvironment environment, String name) {
+        return environment.getPropertySources().stream()
+                .anyMatch(source -> source instanceof EnumerablePropertySource<?> keys
+                        && Arrays.stream(keys.getPropertyNames())
+                                .anyMatch(key ->
+                                        String.valueOf(keys.getProperty(key)).contains("${" + name)));
+    }
+
+    private static @Nullable FlomKey intended(String name) {
         if (name.toUpperCase(Locale.ROOT).startsWith("FLOM_")) {
             return FlomKey.ALL.stream()
                     .filter(key -> isVariable(name, key))
                     .findFirst()
                     .orElse(null);
         }
-        Object root = file.getProperty(FlomKey.ROOT.toString());
-        return root != null && root.toString().isBlank() ? key(name) : null;
+        return key(name.startsWith(MISTAKEN_PREFIX) ? name.substring(MISTAKEN_PREFIX.length()) : name);
     }
 
     private static @Nullable FlomKey key(String name) {

@@ -329,6 +329,7 @@ class SettingsFileTest {
                     a.yml        | 'flomd:\n  access:\n    rules: [deny]\n' | flomd.access.rules[0] | flom.access.rules
                     a.yml        | 'flom:\naccess:\n  rules: deny\n'        | access.rules          | flom.access.rules
                     a.yml        | 'flom:\nserver:\n  maxConnections: 7\n'  | server.maxConnections | flom.server.max-connections
+                    a.yml        | 'cluster:\n  restart-grace: 10m\n'       | cluster.restart-grace | flom.cluster.restart-grace
                     a.properties | 'FLOM_SERVER_MAX_CONNECTIONS=7'          | FLOM_SERVER_MAX_CONNECTIONS | flom.server.max-connections
                     a.properties | 'FLOM_ACCESS_RULES_0=deny'               | FLOM_ACCESS_RULES_0   | flom.access.rules
                     """)
@@ -341,11 +342,23 @@ class SettingsFileTest {
                 .doesNotContain("\tat ");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --cluster.restart-grace=10m    | cluster.restart-grace has no effect on the command line: write it as flom.cluster.restart-grace
+            flom.cluster.restart-grace=10m | flom.cluster.restart-grace on the command line has no effect: write settings as --key=value
+            -Dserver.port=9000             | -Dserver.port on the command line has no effect: write settings as --key=value
+            """)
+    void rejectsArgumentThatWouldBeIgnored(String argument, String message) {
+        assertThatThrownBy(() -> Bound.run(argument)).hasMessage(message);
+    }
+
     @Test
     void allowsUnrelatedKeysOutsideFlomPrefix() throws IOException {
         String text = """
                 server: {port: 1}
-                access: {rules: deny}
+                access: {owner: billing}
+                locking: {time-zone: Europe/Rome}
+                flom.locking.time-zone: ${locking.time-zone}
                 FLOM_DAEMON_LIFESPAN: 5
                 flom.daemon.lifespan: ${FLOM_DAEMON_LIFESPAN}
                 """;
