@@ -3,8 +3,10 @@ package io.flomd.flomconf;
 import io.flomd.flomconf.FlomConfException.Kind;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TextFileDecoder;
+import io.flomd.text.TimeWithUnit;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigDecimal;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -278,9 +280,10 @@ public final class FlomConf {
 
     /**
      * Returns the key's value as a number, adjusted by the key's {@link FlomConfKey.NumberRule}, or null if it is
-     * missing. Text after a space is ignored. The caller must check whether the rule allows the number.
+     * missing. A time may have a unit, and is returned in milliseconds. Text after a space is ignored. The caller must
+     * check whether the rule allows the number.
      *
-     * @throws FlomConfException if the value is not a 32-bit decimal number
+     * @throws FlomConfException if the value is not a 32-bit decimal number or time, or if it is a {@link BareTime}
      */
     public @Nullable Integer integer(FlomConfKey key) throws FlomConfException {
         Entry entry = entry(key);
@@ -292,11 +295,23 @@ public final class FlomConf {
         while (end < value.length() && !Character.isWhitespace(value.charAt(end))) {
             end++;
         }
+        String word = value.substring(0, end);
+        BigDecimal millis = key.isTime() ? TimeWithUnit.millis(word) : null;
+        int number;
         try {
-            return key.numberRule().adjusted(Integer.parseInt(value.substring(0, end)));
-        } catch (NumberFormatException e) {
-            throw badValue(entry, "a decimal number between " + Integer.MIN_VALUE + " and " + Integer.MAX_VALUE);
+            number = millis == null ? Integer.parseInt(word) : millis.intValueExact();
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw badValue(
+                    entry,
+                    key.isTime()
+                            ? "a time of at most 24d, such as 250ms, 1.5s or 10m, or a decimal number of milliseconds"
+                            : "a decimal number between " + Integer.MIN_VALUE + " and " + Integer.MAX_VALUE);
         }
+        String remedy = millis == null && key.isOwnTime() ? BareTime.remedy(number) : null;
+        if (remedy != null) {
+            throw badValue(entry, remedy);
+        }
+        return key.numberRule().adjusted(number);
     }
 
     /** Returns the key's boolean value, or null if it is missing. Throws if the value is neither yes nor no. */

@@ -45,15 +45,13 @@ public enum FlomConfKey {
     ON_LOST("Monitor", "OnLost", Kind.TEXT),
     /** A flomd extension: which processes of the command receive signals. */
     KILL_MODE("Monitor", "KillMode", Kind.TEXT),
-    /** A flomd extension: the milliseconds between sending TERM and KILL to the command. */
+    /** A flomd extension: the time between sending TERM and KILL to the command. */
     KILL_AFTER("Monitor", "KillAfter", NumberRule.NOT_NEGATIVE),
-    /**
-     * A flomd extension: for how many milliseconds a waiting request tries to reconnect after its server has failed.
-     */
+    /** A flomd extension: how long a waiting request tries to reconnect after its server has failed. */
     RECONNECT_TIMEOUT("Network", "ReconnectTimeout", NumberRule.NOT_NEGATIVE),
-    /** A flomd extension: the milliseconds between heartbeats to the server. */
+    /** A flomd extension: the time between heartbeats to the server. */
     HEARTBEAT("Network", "Heartbeat", NumberRule.NOT_NEGATIVE),
-    /** A flomd extension: the time to live of the command's lease, in milliseconds. */
+    /** A flomd extension: the time to live of the command's lease. */
     LEASE("Resource", "Lease", NumberRule.NOT_NEGATIVE),
     /** A flomd extension: whether flom refuses a server whose certificate is for another host. */
     TLS_CHECK_HOST_NAME("TLS", "TlsCheckHostName", Kind.YES_NO),
@@ -110,6 +108,20 @@ public enum FlomConfKey {
 
     public NumberRule numberRule() {
         return numberRule;
+    }
+
+    /** Whether the value is a time, which has a unit or is a number of milliseconds. */
+    boolean isTime() {
+        return isOwnTime()
+                || this == RESOURCE_TIMEOUT
+                || this == RESOURCE_IDLE_LIFESPAN
+                || this == DAEMON_LIFESPAN
+                || this == DISCOVERY_TIMEOUT;
+    }
+
+    /** Whether the value is a time and FLoM lacks the key. FLoM's own times are often a few milliseconds. */
+    boolean isOwnTime() {
+        return this == KILL_AFTER || this == RECONNECT_TIMEOUT || this == HEARTBEAT || this == LEASE;
     }
 
     /** Returns this key as FLoM prints it: {@code [Section]/Key}. */

@@ -147,9 +147,48 @@ class FlomConfTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "0x10", "2x", "ten", "2147483648", "-2147483649"})
     void rejectsNonDecimalAndOutOfRangeNumbers(String value) {
-        assertThatThrownBy(() -> parse("[Resource]\nTimeout=" + value).integer(FlomConfKey.RESOURCE_TIMEOUT))
-                .hasMessage("flom.conf line 2: [Resource]/Timeout is '" + value
+        assertThatThrownBy(() -> number(FlomConfKey.RESOURCE_QUANTITY, value))
+                .hasMessage("flom.conf line 2: [Resource]/Quantity is '" + value
                         + "', but must be a decimal number between -2147483648 and 2147483647");
+        assertThatThrownBy(() -> number(FlomConfKey.RESOURCE_TIMEOUT, value))
+                .hasMessageContaining("but must be a time of at most 24d, such as 250ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LEASE, 45s, 45000",
+        "KILL_AFTER, 60ms, 60",
+        "KILL_AFTER, 0, 0",
+        "KILL_AFTER, 1000, 1000",
+        "RECONNECT_TIMEOUT, 10m, 600000",
+        "HEARTBEAT, 1.5s, 1500",
+        "RESOURCE_TIMEOUT, 2h, 7200000",
+        "RESOURCE_TIMEOUT, 60, 60",
+        "RESOURCE_IDLE_LIFESPAN, 24d, 2073600000",
+        "DAEMON_LIFESPAN, 5s, 5000",
+        "DISCOVERY_TIMEOUT, 1s, 1000",
+        "DISCOVERY_TIMEOUT, 500, 500"
+    })
+    void readsTimeInMilliseconds(FlomConfKey key, String value, int millis) throws FlomConfException {
+        assertThat(number(key, value)).isEqualTo(millis);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "KILL_AFTER, 1, 'a time with a unit, such as 1s or 1ms'",
+        "RECONNECT_TIMEOUT, 600, 'a time with a unit, such as 600s or 600ms'",
+        "HEARTBEAT, 10 s, 'a time with a unit, such as 10s or 10ms'",
+        "LEASE, 999, 'a time with a unit, such as 999s or 999ms'",
+        "LEASE, 25d, a time of at most 24d",
+        "TCP_KEEPALIVE_TIME, 60s, a decimal number"
+    })
+    void refusesTimeThatWouldBeMisread(FlomConfKey key, String value, String allowed) {
+        assertThatThrownBy(() -> number(key, value))
+                .hasMessageContaining(key.label() + " is '" + value + "', but must be " + allowed);
+    }
+
+    private static Integer number(FlomConfKey key, String value) throws FlomConfException {
+        return parse("[" + key.section() + "]\n" + key.key() + "=" + value).integer(key);
     }
 
     @ParameterizedTest

@@ -298,7 +298,8 @@ class SettingsReaderTest {
                 "[Monitor]/OnLost | die",
                 "[Monitor]/KillAfter | -1",
                 "[Resource]/Lease | -1",
-                "[Resource]/Lease | 30s",
+                "[Resource]/Lease | 30",
+                "[Monitor]/KillAfter | 60",
             })
     void reportsFileAndLineWhenValueIsInvalid(String key, String value) throws IOException {
         Path file = home.resolve(".flom");
