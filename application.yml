@@ -197,9 +197,10 @@ flom:
     max-pending-answer-bytes-total: auto
     # File permissions of the Unix domain socket. Allowed: permissions for owner, group and others, such as rwxrwx---
     socket-permissions: rwx------
-    # Networks from which the server accepts a shutdown message, in addition to the Unix domain socket. Access rules
-    # take precedence. Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
-    shutdown-from: 127.0.0.0/8,::1
+    # Networks from which every client may shut the server down. Clients of the Unix domain socket may always do so, as
+    # may root and the server's user on loopback. Access rules take precedence.
+    # Allowed: IP addresses and networks such as 192.0.2.0/24, separated by commas
+    shutdown-from: ""
     # How long the server waits for lock holders to finish during a shutdown. If the value is 0, a signal stops the
     # server immediately, but after a shutdown message or an HTTP drain request, the server waits indefinitely for
     # holders. Allowed: 0s to 24h
@@ -265,9 +266,11 @@ flom:
     max-ttl: 24h
     # Longest wait time, hold time or keep time that a request can specify. Allowed: 1s to 365d
     max-hold: 7d
-    # Maximum number of concurrent long polls and event streams for leases. Further requests get status 503.
-    # Allowed: 1 to 1000000
+    # Maximum number of concurrent long polls. Further requests get status 503. Allowed: 1 to 1000000
     max-polls: 1000
+    # Maximum number of event streams of leases. At this limit, a holder takes the place of a client that holds no lock,
+    # and other requests get status 503. Allowed: 1 to 1000000
+    max-streams: 1000
     # Time for which the locks of a crashed client stay held, so that its last writes can arrive. Allowed: 0s to 365d
     crash-delay: 1s
 

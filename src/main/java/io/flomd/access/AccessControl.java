@@ -77,6 +77,13 @@ public record AccessControl(AccessRules rules, AccessRules fallback, boolean isD
         return decision(request, rules.decide(request)).allowed();
     }
 
+    /** Whether only the fallback denies the request. The listener is not notified. */
+    public boolean isDeniedByFallback(AccessRequest request) {
+        return !request.subject().hasRemovedToken()
+                && (isDryRun || rules.decide(request).rule().isEmpty())
+                && !fallback.decide(request).allowed();
+    }
+
     private AccessDecision decision(AccessRequest request, AccessDecision first) {
         return isDryRun || first.rule().isEmpty() ? fallback.decide(request) : first;
     }

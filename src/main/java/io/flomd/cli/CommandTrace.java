@@ -25,7 +25,6 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,13 +46,11 @@ final class CommandTrace extends ServerContact {
     volatile boolean isServerRestarting;
 
     private final Output output;
-    private final AtomicBoolean warnsOfHost;
     private final @Nullable OutputStream file;
 
     CommandTrace(CommandSettings settings, CommandContext context) {
         String word = context.environment().get("FLOM_TRACE_MASK");
         this.mask = word == null ? 0 : CInteger.leading(word);
-        this.warnsOfHost = new AtomicBoolean(settings.tlsCheckHostName == null);
         this.verbose = settings.verbose;
         this.progress = showsProgress(settings, context);
         this.output = context.output();
@@ -155,11 +152,7 @@ final class CommandTrace extends ServerContact {
 
     @Override
     public void onCertificateOfOtherHost(String host, List<String> names) {
-        if (warnsOfHost.getAndSet(false)) {
-            output.err(
-                    EscapedText.of("flom: warning: the certificate of " + host + " is for " + String.join(", ", names)
-                            + "; --tls-check-host-name=yes refuses such a server, and =no accepts it"));
-        }
+        step(EscapedText.of("connect: accepting a certificate for " + String.join(", ", names) + " from " + host));
     }
 
     @Override

@@ -32,13 +32,14 @@ import io.flomd.client.HeldLock;
 import io.flomd.client.MachineId;
 import io.flomd.text.EscapedText;
 import io.flomd.text.TimeWithUnit;
+import io.flomd.wire.ReturnCode;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code flom} command. */
 public final class FlomCommand {
-    private static final int SHUTDOWN_WAIT_MILLIS = 1000;
+    private static final int SHUTDOWN_WAIT_MILLIS = 10_000;
 
     private final CommandContext context;
     private final @Nullable Launcher launcher;
@@ -215,7 +216,9 @@ public final class FlomCommand {
             client.shutdownServer(immediate, SHUTDOWN_WAIT_MILLIS);
             return ExitStatus.OK;
         } catch (FlomException e) {
-            throw new RequestFailures(settings).noServer(e);
+            throw e.code() == ReturnCode.INVALID_RESOURCE_NAME
+                    ? CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())))
+                    : new RequestFailures(settings).noServer(e);
         }
     }
 

@@ -71,6 +71,8 @@ import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.web.ExposableWebEndpoint;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointsSupplier;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.reactor.netty.NettyServerCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -180,7 +182,7 @@ class HttpConfiguration {
         meters.registerLimit("idle-timeout");
         HttpConnectionLimiter connections = new HttpConnectionLimiter(
                 descriptors.forHttp(),
-                descriptors.forPolls(),
+                descriptors.forPolls() + descriptors.forStreams(),
                 http.idleTimeout(),
                 () -> meters.limitReached("max-http-connections"),
                 () -> meters.limitReached("idle-timeout"));
@@ -346,9 +348,11 @@ class HttpConfiguration {
             FlomProperties.Admin admin,
             @Nullable ReactiveJwtDecoder decoder,
             ObjectProvider<ReactiveJwtAuthenticationConverter> converter,
+            ConfigurableEnvironment environment,
             ApiMeters listener) {
         JwtReactiveAuthenticationManager provider = null;
         if (decoder != null) {
+            requireAudience(environment);
             provider = new JwtReactiveAuthenticationManager(decoder);
             converter.ifAvailable(provider::setJwtAuthenticationConverter);
         }
@@ -358,6 +362,17 @@ class HttpConfiguration {
                 new TokenGuessLimiter(admin.maxWrongTokens(), GUESS_PAUSE, System::nanoTime),
                 provider,
                 listener);
+    }
+
+    private static void requireAudience(ConfigurableEnvironment environment) {
+        String key = "spring.security.oauth2.resourceserver.jwt.audiences";
+        if (Binder.get(environment)
+                .bind(key, Bindable.listOf(String.class))
+                .orElseGet(List::of)
+                .isEmpty()) {
+            throw new StartException(key + " is missing, so tokens for other services would be valid here; set it to"
+                    + " the audience of this server's tokens, such as flomd");
+        }
     }
 
     @Bean
@@ -392,6 +407,7 @@ class HttpConfiguration {
                 new LeaseSettings(
                         leases.bounds(),
                         descriptors.forPolls(),
+                        descriptors.forStreams(),
                         access,
                         traces.getIfAvailable(() -> RequestTraces.NONE)),
                 apiScheduler);

@@ -34,7 +34,9 @@ public final class LeaseApi {
         Admission admission = new Admission(engine, settings.access(), settings.bounds());
         List<ApiRoute> routes = new ArrayList<>(new LeaseHandlers(engine, clock, parameters, admission).routes());
         routes.addAll(new LeaseLockHandlers(engine, clock, settings, admission, parameters, polls, audit).routes());
-        routes.add(new LeaseEvents(engine, settings.bounds(), polls).route());
+        StreamLimit streams =
+                new StreamLimit(engine, settings.maxStreams(), () -> listener.accept(HttpEvent.TOO_MANY_LEASE_STREAMS));
+        routes.add(new LeaseEvents(engine, settings.bounds(), streams).route());
         JobAnswers jobs = new JobAnswers(engine, () -> listener.accept(HttpEvent.TOO_MANY_JOBS));
         routes.addAll(new LeaseJobHandlers(engine, clock, admission, jobs).routes());
         return routes;

@@ -17,7 +17,6 @@ import io.flomd.table.model.LockEffect.LeaseReply;
 import io.flomd.table.model.LockEffect.SessionEffect;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ApiRoute;
-import io.flomd.web.ConcurrencyLimit;
 import io.flomd.web.ProblemType;
 import io.flomd.web.ServerSentEvents;
 import io.flomd.web.credential.Role;
@@ -38,7 +37,7 @@ import reactor.core.scheduler.Schedulers;
  * connection's event loop rather than on the API's worker thread, where a long table scan could delay them until the
  * lease expires.
  */
-record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls) {
+record LeaseEvents(LockEngine engine, LeaseBounds bounds, StreamLimit streams) {
     private static final int RENEWALS_PER_TTL = 3;
     /** Maximum time between two messages of a stream, because proxies close idle connections. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(15);
@@ -72,14 +71,17 @@ record LeaseEvents(LockEngine engine, LeaseBounds bounds, ConcurrencyLimit polls
                     long boot = request.find(LeaseParameters.BOOT).orElse(0L);
                     RenewalRoute route =
                             routeOf(request.channel(), attachment == null ? watch : attachment.clientAddress());
-                    return polls.limit(LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
-                            .subscribeOn(Schedulers.fromExecutor(loop))
-                            .flatMapMany(reply -> watched(
-                                    events(key, loop, reply, renews, givenUp, boot, route),
-                                    key,
-                                    attachment,
-                                    watch,
-                                    request.channel())));
+                    return streams.limit(
+                            key,
+                            displaced -> LeaseLongPoll.ask(engine, key, loop, LeaseHandle::renew)
+                                    .subscribeOn(Schedulers.fromExecutor(loop))
+                                    .flatMapMany(reply -> watched(
+                                            events(key, loop, reply, renews, givenUp, boot, route)
+                                                    .takeUntilOther(displaced.publishOn(Schedulers.fromExecutor(loop))),
+                                            key,
+                                            attachment,
+                                            watch,
+                                            request.channel())));
                 });
     }
 

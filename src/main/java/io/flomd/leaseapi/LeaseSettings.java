@@ -7,6 +7,8 @@ import io.flomd.observability.RequestTraces;
 /**
  * Settings of the lease API.
  *
- * @param maxPolls maximum number of concurrent long polls and lease event streams
+ * @param maxPolls maximum number of concurrent long polls
+ * @param maxStreams maximum number of open event streams of leases
  */
-public record LeaseSettings(LeaseBounds bounds, int maxPolls, AccessControl access, RequestTraces traces) {}
+public record LeaseSettings(
+        LeaseBounds bounds, int maxPolls, int maxStreams, AccessControl access, RequestTraces traces) {}

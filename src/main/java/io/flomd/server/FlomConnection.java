@@ -347,6 +347,11 @@ final class FlomConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
+    public void checkPrivileges(Consumer<Boolean> result) {
+        ConnectionOwner.check(channel, isPrivileged -> process(same -> result.accept(isPrivileged)));
+    }
+
+    @Override
     public void onAnonymous(@Nullable String program) {
         ServerSettings.Tls tls = server.settings.tls();
         if (tls != null && peer() instanceof InetSocketAddress peer) {

@@ -39,6 +39,7 @@ final class LateConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
     private @Nullable ScheduledFuture<?> timeout;
+    private boolean hasRequestedShutdown;
 
     /**
      * @param reject closes the connection and logs the reason
@@ -70,7 +71,7 @@ final class LateConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, ByteBuf buffer) {
         try {
-            if (ctx.channel().isOpen()) {
+            if (ctx.channel().isOpen() && !hasRequestedShutdown) {
                 byte[] bytes = ByteBufUtil.getBytes(buffer);
                 received.writeBytes(bytes);
                 reader.feed(bytes, 0, bytes.length);
@@ -87,9 +88,18 @@ final class LateConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void handle(ChannelHandlerContext ctx, FlomMessage message) {
         permit.onFirstMessage();
         if (message instanceof FlomMessage.Shutdown shutdown && identity.allowsPeerId(shutdown.peerId())) {
+            hasRequestedShutdown = true;
             server.conversations.shutDown(
-                    shutdown, info, identity.subject(info, ctx.channel().remoteAddress()));
-            ctx.close();
+                    shutdown,
+                    info,
+                    identity.subject(info, ctx.channel().remoteAddress()),
+                    result -> ConnectionOwner.check(ctx.channel(), result),
+                    refusal -> {
+                        if (refusal != null) {
+                            ctx.writeAndFlush(Unpooled.wrappedBuffer(refusal));
+                        }
+                        ctx.close();
+                    });
         } else if (namesOpenLease(message)) {
             accept.run();
             ctx.fireChannelRead(Unpooled.wrappedBuffer(received.toByteArray()));

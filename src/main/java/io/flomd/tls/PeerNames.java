@@ -6,6 +6,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public record PeerNames(@Nullable String commonName, List<String> alternativeNames) {
     /** The GeneralName types (RFC 5280) that have a text form: mail address, DNS name, URI and IP address. */
     private static final List<Integer> TEXTS = List.of(1, 2, 6, 7);
+    /** Matches host names and IP addresses, but no mail addresses or URIs. */
+    private static final Pattern HOST = Pattern.compile("[^@:]+|[\\p{XDigit}:]+");
 
     public PeerNames {
         alternativeNames = List.copyOf(alternativeNames);
@@ -40,13 +43,16 @@ public record PeerNames(@Nullable String commonName, List<String> alternativeNam
         return commonName == null && !alternativeNames.isEmpty() ? alternativeNames.get(0) : commonName;
     }
 
-    /** Whether the certificate lists hosts, but not this one. This is a hint for people, and no verification. */
+    /** Whether the certificate lists hosts, but neither this name nor this address. */
     public boolean isForOtherHosts(String host, String address) {
-        String wildcard = "*" + host.substring(Math.max(0, host.indexOf('.')));
-        return !alternativeNames.isEmpty()
-                && alternativeNames.stream()
+        String own = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+        String wildcard = "*" + own.substring(Math.max(0, own.indexOf('.')));
+        List<String> hosts =
+                alternativeNames.stream().filter(HOST.asMatchPredicate()).toList();
+        return !hosts.isEmpty()
+                && hosts.stream()
                         .noneMatch(name ->
-                                name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard) || name.equals(address));
+                                name.equalsIgnoreCase(own) || name.equalsIgnoreCase(wildcard) || name.equals(address));
     }
 
     private static @Nullable String commonName(X509Certificate certificate) {

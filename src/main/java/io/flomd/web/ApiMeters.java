@@ -26,6 +26,7 @@ public final class ApiMeters implements Consumer<HttpEvent> {
         count(HttpEvent.PREVIEW_TOO_LARGE, meters, LockMeters.CONSOLE_LIMITS, "release-preview");
         limit(HttpEvent.TOO_MANY_WRONG_TOKENS, meters, "max-wrong-tokens");
         limit(HttpEvent.TOO_MANY_POLLS, meters, "max-polls");
+        limit(HttpEvent.TOO_MANY_LEASE_STREAMS, meters, "max-streams");
         limit(HttpEvent.TOO_MANY_STREAMS, meters, "max-event-streams");
         limit(HttpEvent.TOO_MANY_JOBS, meters, "max-jobs");
         AtomicLong streams = meters.gauge(LockMeters.EVENT_STREAMS);

@@ -1,5 +1,6 @@
 package io.flomd.web;
 
+import io.flomd.web.credential.Caller;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -113,16 +114,17 @@ public final class ApiProblem extends RuntimeException {
                 + " or, to use the console, run flom --console on the server's host or in its container";
     }
 
-    /**
-     * Returns the problem for a caller that lacks a role: 403 if the caller is authenticated ({@code known}), and 401
-     * otherwise.
-     */
-    public static ApiProblem needs(String role, boolean known) {
-        return known
+    /** Returns the problem for a caller that lacks a role: 403 if the caller is authenticated, and 401 otherwise. */
+    public static ApiProblem needs(String role, Caller caller) {
+        String proxy = caller.signOfProxy() == null
+                ? ""
+                : ". The request seems to come from a proxy, because " + caller.signOfProxy()
+                        + "; a local program needs no token if it uses HTTP/1.1 and the host name localhost";
+        return caller.isKnown()
                 ? of(ProblemType.ROLE, "this request requires the " + role + " role")
                 : of(
                         ProblemType.NO_TOKEN,
-                        "this request requires a token with the " + role + " role: " + tokenHint(role));
+                        "this request requires a token with the " + role + " role: " + tokenHint(role) + proxy);
     }
 
     /**

@@ -188,7 +188,7 @@ public final class ApiRoutes implements WebFilter {
             if (route.role == Role.OPERATOR && never != null) {
                 throw ApiProblem.of(ProblemType.NO_CHANGES, never);
             }
-            throw ApiProblem.needs(route.role.word(), caller.isKnown());
+            throw ApiProblem.needs(route.role.word(), caller);
         }
     }
 

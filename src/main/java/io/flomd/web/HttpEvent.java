@@ -14,8 +14,9 @@ public enum HttpEvent {
     FORBIDDEN,
 
     TOO_MANY_WRONG_TOKENS,
-    /** A long poll or an event stream of a lease was refused at the limit. */
     TOO_MANY_POLLS,
+    /** An event stream of a lease was refused or ended at the limit. */
+    TOO_MANY_LEASE_STREAMS,
     TOO_MANY_STREAMS,
     TOO_MANY_JOBS,
 

@@ -61,7 +61,7 @@ class ChartConfigTest {
         SystemRequirements.requireAddresses("127.0.0.6");
         try (ConfigurableApplicationContext context = ChartService.start(Chart.render(Chart.DEFAULT), directory)) {
             int http = context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-            String list = "GET /locks HTTP/1.1\r\nHost: flomd\r\nConnection: close\r\n\r\n";
+            String list = "GET /locks HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
             assertThat(exchange("127.0.0.6", http, list.getBytes(UTF_8))).startsWith("HTTP/1.1 401");
             assertThat(exchange("127.0.0.1", http, list.getBytes(UTF_8))).startsWith("HTTP/1.1 200");
 

@@ -62,8 +62,10 @@ class HelmTestAcrossHostsIT {
 
     private Map<String, String> certificate(Certificate.Spec wanted) throws IOException {
         String names = wanted.dnsNames().stream().map(name -> "DNS:" + name).collect(Collectors.joining(","));
+        // The first pod's address stands in for the name of the Service.
         Files.writeString(
-                folder.resolve("extensions"), "subjectAltName=" + names + "\nextendedKeyUsage=serverAuth,clientAuth\n");
+                folder.resolve("extensions"),
+                "subjectAltName=" + names + ",IP:10.77.0.1\nextendedKeyUsage=serverAuth,clientAuth\n");
         try (RunningProcess openssl = RunningProcess.start(
                 "openssl", List.of("sh", "-ec", """
                 cd "$1"

@@ -5,6 +5,7 @@ import static io.flomd.testing.ScriptedServer.later;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.flomd.access.AccessRules;
 import io.flomd.cli.process.ProcessTree;
 import io.flomd.cli.terminal.CommandContext;
 import io.flomd.cli.terminal.Output;
@@ -261,6 +262,17 @@ class FlomCommandTest {
             CommandRun immediate = CommandRun.at(other.address().getPort(), "-X");
             assertThat(immediate).isEqualTo(new CommandRun(0, "Starting FLoM daemon immediate shutdown...\n", ""));
             await().untilAsserted(() -> assertThat(other.seen).contains("shut down at once"));
+        }
+    }
+
+    @Test
+    void failsAndNamesTheRemedyWhenServerRefusesToShutDown() {
+        try (TestServer other =
+                new TestServer(TestServer.settings("127.0.0.1"), AccessRules.of(List.of("deny what=shutdown")))) {
+            CommandRun run = CommandRun.at(other.address().getPort(), "-x");
+            assertThat(run.exitStatus()).isEqualTo(99);
+            assertThat(run.err()).contains("has refused to shut down", "flom.server.shutdown-from");
+            assertThat(other.seen).noneMatch(text -> text.startsWith("shut down"));
         }
     }
 

@@ -54,8 +54,10 @@ class AccessRulesConfigurationTest {
 
     @Test
     void enforcesAllowListForShutdownEvenWhenAccessRulesAreInDryRunMode(CapturedOutput output) throws Exception {
-        AccessControl access =
-                control("--flom.access.rules[0]=allow what=shutdown principal=ops", "--flom.access.dry-run=true");
+        AccessControl access = control(
+                "--flom.access.rules[0]=allow what=shutdown principal=ops",
+                "--flom.access.dry-run=true",
+                "--flom.server.shutdown-from=127.0.0.1");
         assertThat(access.allows(shutdown("192.0.2.7"))).isFalse();
         assertThat(access.allows(shutdown("127.0.0.1"))).isTrue();
         assertThat(counted("flom.access.refused", "shutdown-from")).isEqualTo(1);

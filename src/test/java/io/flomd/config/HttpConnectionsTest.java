@@ -78,7 +78,8 @@ class HttpConnectionsTest {
             await().atMost(LONG).until(() -> {
                 Socket other = connect(context, "local.server.port");
                 other.getOutputStream()
-                        .write("HEAD /locks HTTP/1.0\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                        .write("HEAD /locks HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+                                .getBytes(StandardCharsets.US_ASCII));
                 return endOf(other).matches("(?s)HTTP/1.[01] 200 .*");
             });
         }

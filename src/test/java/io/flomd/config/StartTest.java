@@ -242,12 +242,13 @@ public class StartTest {
 
     @Test
     void escapesClientInputSoThatItCannotForgeLogLines(CapturedOutput output) {
-        try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.server.shutdown-from=")) {
+        try (ConfigurableApplicationContext context = start(NO_HTTP, "--flom.access.rules=deny what=shutdown")) {
             FlomServer server = context.getBean(FlomServer.class);
             String forged = "a&#10;2026-01-01T00:00:00.000Z ERROR forged &#13;&#27;[2J\u009b31m\u202e";
             try (TestClient client = new TestClient(Objects.requireNonNull(server.address()))) {
                 client.send(TestClient.HEADER + "<msg level=\"3\" verb=\"5\" step=\"8\"><session peerid=\"" + forged
                         + "\"/><shutdown immediate=\"1\"/></msg>");
+                assertThat(client.receive()).contains("rc=\"-14\"");
                 assertThat(client.isClosedByPeer()).isTrue();
             }
             try (TestClient client = new TestClient(Objects.requireNonNull(server.address()))) {
@@ -266,7 +267,7 @@ public class StartTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void exitsOnRemoteShutdownMessage(int immediate) {
+    void exitsOnShutdownMessageOfItsOwnUser(int immediate) {
         try (ConfigurableApplicationContext context = start(NO_HTTP)) {
             FlomServer server = context.getBean(FlomServer.class);
             try (TestClient client = new TestClient(Objects.requireNonNull(server.address()))) {
@@ -419,7 +420,7 @@ public class StartTest {
         try (ConfigurableApplicationContext context =
                 start("--flom.http.allowed-hosts=flomd.locking.svc,locks.example.", "--management.server.port=0")) {
             for (String port : List.of("local.server.port", "local.management.port")) {
-                String get = port.equals("local.server.port") ? "GET /locks" : "GET /actuator/health";
+                String get = port.equals("local.server.port") ? "GET /" : "GET /actuator/health";
                 for (String host : List.of(
                         "127.0.0.1",
                         "LOCALHOST:8080",

@@ -288,13 +288,15 @@ class ConversationRulesTest extends ServerUnderTest {
 
     @Test
     @Rule("LK-221")
-    void ignoresShutdownFromUnauthorizedPeer() throws Exception {
+    void refusesShutdownFromUnauthorizedPeer() throws Exception {
         SystemRequirements.requireAddresses("127.0.0.2");
         try (Socket socket = new Socket()) {
             socket.bind(new InetSocketAddress("127.0.0.2", 0));
             socket.connect(server().address());
             socket.getOutputStream().write(QUIESCE.getBytes(StandardCharsets.UTF_8));
-            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("rc=\"-14\"");
         }
         assertThat(server().seen).contains("shutdown message ignored").doesNotContain("shut down in order");
     }

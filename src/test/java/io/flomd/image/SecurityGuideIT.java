@@ -92,7 +92,7 @@ class SecurityGuideIT {
     @Test
     void failsNoJobAndFinallyRefusesClientWithoutToken() throws IOException {
         run(
-                "cp /etc/flom.conf plain.conf; (while :; do status=0; setpriv --reuid=nobody flom -r /tick -- true || status=$?; echo $status; sleep 2; done) >ticks 2>ticks.log &");
+                "cp /etc/flom.conf plain.conf; groupadd -f flom; (while :; do status=0; setpriv --reuid=nobody --groups=flom flom -r /tick -- true || status=$?; echo $status; sleep 2; done) >ticks 2>ticks.log &");
         startLongJob("plain");
         worker = start("FLOM_URL=http://localhost:8080 exec python3 -B worker.py stop-plain");
         configureScrape(PLAIN_SCRAPE);
@@ -134,6 +134,7 @@ class SecurityGuideIT {
     /** Python and Prometheus do not use the container's files, so they know the server only as localhost. */
     private void secureClients() throws IOException {
         assertThat(run(guide.get(Block.CLIENT) + guide.get(Block.FLOM_CONF))).contains("got it");
+        assertThat(run("stat -c '%a %G' /etc/flom-tls/token")).isEqualTo("640 flom");
         Files.writeString(shared.resolve("ca.pem"), run("cat ca.pem"));
         stopWorker("stop-plain");
         worker = start("FLOM_URL=https://localhost:8080 FLOM_CA_FILE=ca.pem FLOM_TOKEN=" + run("cat token")

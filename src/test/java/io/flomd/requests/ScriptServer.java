@@ -122,7 +122,7 @@ final class ScriptServer implements AutoCloseable, EngineClock {
                 event -> {},
                 null,
                 1,
-                new LeaseSettings(BOUNDS, 100, ACCESS, RequestTraces.NONE),
+                new LeaseSettings(BOUNDS, 100, 100, ACCESS, RequestTraces.NONE),
                 http.worker));
     }
 

@@ -112,12 +112,13 @@ class ServerAccessTest {
     }
 
     @Test
-    void ignoresShutdownMessageWhenAccessRuleDeniesIt() {
+    void refusesShutdownMessageWhenAccessRuleDeniesIt() {
         server = server("deny what=shutdown");
         String shutdown = TestClient.HEADER + "<msg level=\"3\" verb=\"5\" step=\"8\"><session peerid=\"x\"/>"
                 + "<shutdown immediate=\"1\"/></msg>";
         try (TestClient client = server.connect()) {
-            assertThat(client.send(shutdown).isClosedByPeer()).isTrue();
+            assertThat(client.send(shutdown).receive()).contains("rc=\"-14\"");
+            assertThat(client.isClosedByPeer()).isTrue();
         }
         assertThat(server.seen)
                 .contains("denied shutdown by 0", "shutdown message ignored")

@@ -49,12 +49,13 @@ class ShutdownOnlyConnectionTest {
     }
 
     @Test
-    void ignoresShutdownMessageFromClientWithoutPermission() {
+    void refusesShutdownMessageFromClientWithoutPermission() {
         server.close();
         server = new TestServer(TestServer.settings("127.0.0.1"), AccessRules.of(List.of("deny what=shutdown")));
         drain();
         try (TestClient late = server.connect()) {
-            assertThat(late.send(SHUTDOWN).isClosedByPeer()).isTrue();
+            assertThat(late.send(SHUTDOWN).receive()).contains("rc=\"-14\"");
+            assertThat(late.isClosedByPeer()).isTrue();
         }
         assertThat(server.seen).contains("denied shutdown by 0", "shutdown message ignored");
         assertThat(holder.isSilentFor(1)).isTrue();

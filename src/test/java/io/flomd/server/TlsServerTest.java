@@ -171,6 +171,7 @@ class TlsServerTest {
             try (TlsClient client = connect(good)) {
                 client.shakeHands().send(SHUTDOWN);
                 client.plain.shutdownOutput();
+                assertThat(client.receive()).contains("rc=\"-14\"");
                 assertThat(client.receive()).isEqualTo("<EOF>");
             }
         }

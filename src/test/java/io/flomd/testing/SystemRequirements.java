@@ -5,6 +5,8 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
@@ -70,6 +72,16 @@ public final class SystemRequirements {
                 throw new UncheckedIOException(e);
             }
         }
+    }
+
+    /** Returns an IPv4 address of this host that is not a loopback address, or skips the test if it has none. */
+    public static String requireNonLoopbackAddress() throws IOException {
+        Optional<String> found = NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
+                .map(InetAddress::getHostAddress)
+                .findFirst();
+        return found.orElseGet(() -> Assumptions.abort("this system has only loopback addresses"));
     }
 
     /**

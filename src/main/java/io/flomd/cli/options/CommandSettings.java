@@ -145,7 +145,7 @@ public final class CommandSettings {
 
     boolean tlsCheckPeerId;
 
-    /** Null if a certificate of another host only causes a warning. */
+    /** Null if only a certificate that lists other hosts is refused. */
     public @Nullable Boolean tlsCheckHostName;
 
     public @Nullable String tokenFile;
@@ -307,7 +307,8 @@ public final class CommandSettings {
             return null;
         }
         TlsFiles files = new TlsFiles(Path.of(tlsCertificate), Path.of(tlsPrivateKey), Path.of(tlsCaCertificate));
-        return new ClientTls(files, tlsCheckPeerId, Boolean.TRUE.equals(tlsCheckHostName));
+        return new ClientTls(
+                files, tlsCheckPeerId, Boolean.TRUE.equals(tlsCheckHostName), Boolean.FALSE.equals(tlsCheckHostName));
     }
 
     /**

@@ -300,7 +300,7 @@ public final class Options {
             own(OptionGroup.NETWORK, "tls-check-host-name")
                     .key(FlomConfKey.TLS_CHECK_HOST_NAME)
                     .yesNo(
-                            "With a client certificate, refuse a server whose certificate is for another host. By default, flom only warns."));
+                            "With a client certificate, require the server's name in its certificate. By default, only a certificate for other hosts is refused."));
     public static final Option.Text TOKEN_FILE = add(own(OptionGroup.NETWORK, "token-file")
             .key(FlomConfKey.TOKEN_FILE)
             .text(

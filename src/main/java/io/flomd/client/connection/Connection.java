@@ -615,7 +615,7 @@ public final class Connection {
      * Whether the server has answered on this connection. A server that is full or not ready closes it without
      * answering.
      */
-    synchronized boolean hasAnswered() {
+    public synchronized boolean hasAnswered() {
         return session.hasAnswered();
     }
 

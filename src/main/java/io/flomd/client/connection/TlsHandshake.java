@@ -66,7 +66,7 @@ final class TlsHandshake {
                 socket.startHandshake();
                 PeerNames names = peer(tcp.server(), socket);
                 TcpTransport secured = tcp.with(socket, names);
-                reportOtherHost(names, host, socket.getInetAddress());
+                checkOtherHosts(names, host, socket.getInetAddress());
                 if (settings.clientToken() != null) {
                     new TokenExchange(settings.clientToken().token()).presentTo(secured);
                 }
@@ -148,9 +148,16 @@ final class TlsHandshake {
                         file == null ? TlsIdentity.defaultAuthorities() : TlsIdentity.authoritiesIn(file)));
     }
 
-    private void reportOtherHost(PeerNames names, String host, InetAddress address) {
+    private void checkOtherHosts(PeerNames names, String host, InetAddress address) {
         boolean isNamed = !address.isLoopbackAddress() && !(settings.server() instanceof ServerAddress.Multicast);
         if (!checksHostName && isNamed && names.isForOtherHosts(host, address.getHostAddress())) {
+            if (!Objects.requireNonNull(settings.tls()).acceptsOtherHosts()) {
+                throw new FlomException(
+                        ReturnCode.SSL_GET_VERIFY_RESULT_ERROR,
+                        "the certificate of server " + host + " is for " + String.join(", ", names.alternativeNames())
+                                + "; connect to one of these names, or add this one to the certificate. To accept it"
+                                + " anyway, use --tls-check-host-name=no or ClientTls.acceptingOtherHosts()");
+            }
             observer.onCertificateOfOtherHost(host, names.alternativeNames());
         }
     }

@@ -166,13 +166,15 @@ public record EffectiveLimits(
      *     limit
      * @param forHttp the number for ordinary HTTP connections
      * @param forPolls the number for HTTP connections that long-poll a lease
+     * @param forStreams the number for event streams of leases
      */
-    public record FileDescriptorBudget(long forLocks, int forHttp, int forPolls) {
+    public record FileDescriptorBudget(long forLocks, int forHttp, int forPolls, int forStreams) {
         /** Descriptors reserved for libraries, event loops and files that are opened after startup. */
         private static final int RESERVED = 60;
 
         private static final int HTTP_PERCENT = 20;
-        private static final int POLLS_PERCENT = 10;
+        private static final int POLLS_PERCENT = 5;
+        private static final int STREAMS_PERCENT = 5;
         /** Enough connections for the health probes, a Prometheus scrape and an operator. */
         private static final int MIN_FOR_HTTP = 8;
 
@@ -180,7 +182,8 @@ public record EffectiveLimits(
             return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                             && system.getMaxFileDescriptorCount() > 0
                     ? share(system.getMaxFileDescriptorCount() - system.getOpenFileDescriptorCount(), http, leases)
-                    : new FileDescriptorBudget(Long.MAX_VALUE, http.maxHttpConnections(), leases.maxPolls());
+                    : new FileDescriptorBudget(
+                            Long.MAX_VALUE, http.maxHttpConnections(), leases.maxPolls(), leases.maxStreams());
         }
 
         /**
@@ -191,7 +194,9 @@ public record EffectiveLimits(
             long forClients = left - RESERVED;
             int forHttp = part(forClients, HTTP_PERCENT, http.maxHttpConnections());
             int forPolls = part(forClients, POLLS_PERCENT, leases.maxPolls());
-            return new FileDescriptorBudget(forClients - forHttp - forPolls, forHttp, forPolls);
+            int forStreams = part(forClients, STREAMS_PERCENT, leases.maxStreams());
+            return new FileDescriptorBudget(
+                    forClients - forHttp - forPolls - forStreams, forHttp, forPolls, forStreams);
         }
 
         private static int part(long forClients, int percent, int max) {

@@ -190,8 +190,9 @@ public final class FlomProperties {
      * @param minTtl Shortest lease TTL that a client can request.
      * @param maxTtl Longest lease TTL that a client can request.
      * @param maxHold Longest wait time, hold time or keep time that a request can specify.
-     * @param maxPolls Maximum number of concurrent long polls and event streams for leases. Further requests get status
-     *     503.
+     * @param maxPolls Maximum number of concurrent long polls. Further requests get status 503.
+     * @param maxStreams Maximum number of event streams of leases. At this limit, a holder takes the place of a client
+     *     that holds no lock, and other requests get status 503.
      * @param crashDelay Time for which the locks of a crashed client stay held, so that its last writes can arrive.
      */
     @ConfigurationProperties("flom.lease")
@@ -207,6 +208,9 @@ public final class FlomProperties {
 
             @DefaultValue("1000") @Range(min = 1, max = 1_000_000)
             int maxPolls,
+
+            @DefaultValue("1000") @Range(min = 1, max = 1_000_000)
+            int maxStreams,
 
             @DefaultValue("1s") @DurationMin(millis = 0) @DurationMax(days = 365)
             Duration crashDelay) {

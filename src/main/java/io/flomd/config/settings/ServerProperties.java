@@ -27,8 +27,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     exceeded, the server disconnects clients that use more than their fair share (this limit divided by
  *     max-connections).
  * @param socketPermissions File permissions of the Unix domain socket.
- * @param shutdownFrom Networks from which the server accepts a shutdown message, in addition to the Unix domain socket.
- *     Access rules take precedence.
+ * @param shutdownFrom Networks from which every client may shut the server down. Clients of the Unix domain socket may
+ *     always do so, as may root and the server's user on loopback. Access rules take precedence.
  * @param drainTimeout How long the server waits for lock holders to finish during a shutdown. If the value is 0, a
  *     signal stops the server immediately, but after a shutdown message or an HTTP drain request, the server waits
  *     indefinitely for holders.
@@ -65,8 +65,7 @@ public record ServerProperties(
         @DefaultValue("rwx------") @AllowedText(TextRule.PERMISSIONS)
         String socketPermissions,
 
-        @DefaultValue({"127.0.0.0/8", "::1"}) @AllowedText(TextRule.IP_NETWORK)
-        List<String> shutdownFrom,
+        @DefaultValue @AllowedText(TextRule.IP_NETWORK) List<String> shutdownFrom,
 
         @DefaultValue("0ms") @DurationMin(millis = 0) @DurationMax(hours = 24)
         Duration drainTimeout,

@@ -3,6 +3,7 @@ package io.flomd.server.protocol;
 import io.flomd.table.model.SessionId;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,11 @@ public interface ClientLink {
 
     /** Address of the client, for access rules. */
     SocketAddress peer();
+
+    /** Reports on the conversation's thread whether root or the server's user has opened this TCP connection. */
+    default void checkPrivileges(Consumer<Boolean> result) {
+        result.accept(false);
+    }
 
     /** Called before each message is handled, so that the transport can apply its rate limit. */
     default void onMessage() {}

@@ -50,6 +50,7 @@ final class ClientRequests {
     private final ConversationContext context;
     private final ClientIdentity identity;
     private final AccessSubject subject;
+    private boolean hasRequestedShutdown;
     private final ClientLink link;
     private final LockSession session;
     final Admission admission;
@@ -236,6 +237,9 @@ final class ClientRequests {
     }
 
     void handle(FlomMessage message) {
+        if (hasRequestedShutdown) {
+            return;
+        }
         if (removedToken.delays(message)) {
             whenAnswered(() -> handle(message));
             return;
@@ -254,8 +258,13 @@ final class ClientRequests {
         } else if (message instanceof DiscoverRequest && isFirst) {
             discover();
         } else if (message instanceof Shutdown shutdown && isFirst) {
-            conversation.endSession();
-            context.shutDown(shutdown, conversation.client(), subject);
+            hasRequestedShutdown = true;
+            context.shutDown(shutdown, conversation.client(), subject, link::checkPrivileges, refusal -> {
+                if (refusal != null && conversation.isLive()) {
+                    conversation.send(refusal);
+                }
+                conversation.endSession();
+            });
         } else {
             conversation.disconnect(
                     Violation.UNEXPECTED_MESSAGE,

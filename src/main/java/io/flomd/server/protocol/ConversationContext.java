@@ -13,6 +13,7 @@ import io.flomd.table.model.SessionInfo;
 import io.flomd.wire.FlomMessage;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +41,28 @@ public record ConversationContext(
         LeaseBounds leases) {
     private static final Logger LOG = LoggerFactory.getLogger(ConversationContext.class);
 
-    /** Handles a client's shutdown request. Shuts the server down if the access rules allow this client to do so. */
-    public void shutDown(FlomMessage.Shutdown message, SessionInfo client, AccessSubject subject) {
-        boolean allowed = access.allows(new AccessRequest(subject, AccessAction.SHUTDOWN, null, null));
+    /**
+     * Handles a client's shutdown request. If no access rule decides, root and the server's user may shut it down too.
+     *
+     * @param privileges reports whether the client is one of these users, on the caller's thread
+     * @param close closes the connection, after it has sent the argument unless that is null
+     */
+    public void shutDown(
+            FlomMessage.Shutdown message,
+            SessionInfo client,
+            AccessSubject subject,
+            Consumer<Consumer<Boolean>> privileges,
+            Consumer<byte @Nullable []> close) {
+        AccessRequest request = new AccessRequest(subject, AccessAction.SHUTDOWN, null, null);
+        if (access.isDeniedByFallback(request)) {
+            privileges.accept(isPrivileged -> answer(message, client, isPrivileged || access.allows(request), close));
+        } else {
+            answer(message, client, access.allows(request), close);
+        }
+    }
+
+    private void answer(
+            FlomMessage.Shutdown message, SessionInfo client, boolean allowed, Consumer<byte @Nullable []> close) {
         listener.onShutdownMessage(allowed);
         ClientLog.about(LOG.atWarn(), client, null)
                 .log(
@@ -51,6 +71,7 @@ public record ConversationContext(
                         message.peerId(),
                         message.immediate() ? "immediately" : "when it is idle",
                         allowed ? "granted" : "ignored, permission denied (flom.access, flom.server.shutdown-from)");
+        close.accept(allowed ? null : LockAnswers.refusedShutdown());
         if (allowed) {
             shutdown.accept(message.immediate());
         }

@@ -244,6 +244,12 @@ public final class LockAnswers {
                 new LockAnswer(step, senderOf(step), code.code(), element, token, holder, why, position, warning));
     }
 
+    /** Encodes the answer to a shutdown message that is denied. It has the same code as a denied lock. */
+    static byte[] refusedShutdown() {
+        return MessageWriter.encode(
+                new LockAnswer(LockAnswer.FIRST, null, ReturnCode.INVALID_RESOURCE_NAME.code(), null, null));
+    }
+
     /** Encodes the promise to a client without a lease. */
     static byte[] promised(LockEffect.Promised effect, String secret) {
         return MessageWriter.encode(new FlomMessage.Ping(PING_STEP, attributesOf(effect, secret), null));

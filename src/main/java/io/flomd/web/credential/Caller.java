@@ -14,8 +14,15 @@ import org.springframework.web.server.ServerWebExchange;
  *
  * @param name name for the log: the role of the token, or the subject that an identity provider names
  * @param token null if the request had no credential
+ * @param signOfProxy why a request from loopback does not count as local, or null
  */
-public record Caller(String name, String address, int port, Set<Role> roles, AccessSubject.@Nullable Token token) {
+public record Caller(
+        String name,
+        String address,
+        int port,
+        Set<Role> roles,
+        AccessSubject.@Nullable Token token,
+        @Nullable String signOfProxy) {
     private static final String ATTRIBUTE = Caller.class.getName();
 
     /**
@@ -28,11 +35,15 @@ public record Caller(String name, String address, int port, Set<Role> roles, Acc
     }
 
     static Caller anonymous(ServerWebExchange exchange, Set<Role> roles) {
-        return new Caller("nobody", addressOf(exchange).getHostAddress(), portOf(exchange), roles, null);
+        return new Caller("nobody", addressOf(exchange).getHostAddress(), portOf(exchange), roles, null, null);
+    }
+
+    static Caller behindProxy(ServerWebExchange exchange, String sign) {
+        return new Caller("nobody", addressOf(exchange).getHostAddress(), portOf(exchange), Set.of(), null, sign);
     }
 
     static Caller known(ServerWebExchange exchange, AccessSubject.Token token, Set<Role> roles) {
-        return new Caller(token.name(), addressOf(exchange).getHostAddress(), portOf(exchange), roles, token);
+        return new Caller(token.name(), addressOf(exchange).getHostAddress(), portOf(exchange), roles, token, null);
     }
 
     /** Whether the request had a credential. */

@@ -5,10 +5,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.http.server.reactive.ServerHttpRequestDecorator;
@@ -17,12 +14,10 @@ import reactor.netty.http.server.HttpServerRequest;
 
 /**
  * Decides the roles of requests without a token. Programs on the local host may read and acquire locks, unless that is
- * disabled. Remote requests that are forwarded by a reverse proxy on this host also look local, so a warning is logged
- * once if a request seems to come from a proxy. Thread-safe.
+ * disabled. A reverse proxy on this host also connects from loopback, so a request with any sign of a proxy is not
+ * local. Thread-safe.
  */
 public final class LoopbackTrust {
-    private static final Logger LOG = LoggerFactory.getLogger(LoopbackTrust.class);
-
     private static final String FORWARDED_BY = "X-Forwarded-";
 
     /**
@@ -34,7 +29,6 @@ public final class LoopbackTrust {
 
     private final boolean isOn;
     private final String hostName;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /**
      * @param hostName this host's name, which local programs may use to reach the service; empty if the host has no
@@ -56,18 +50,10 @@ public final class LoopbackTrust {
             return Caller.anonymous(exchange, Set.of());
         }
         String header = forwardingHeader(request.getHeaders());
-        if (!hasWarned.get()) {
-            warnOfProxy(header == null ? signOfProxy(request) : "it has the header " + header);
-        }
-        return Caller.anonymous(exchange, header == null ? Set.of(Role.READER, Role.CLIENT) : Set.of());
-    }
-
-    private void warnOfProxy(@Nullable String sign) {
-        if (sign != null && hasWarned.compareAndSet(false, true)) {
-            LOG.warn(
-                    "an HTTP request from this host may come from a proxy: {}. Clients of a proxy on this host can see and take locks without a token. To prevent this, set flom.admin.trust-loopback=false",
-                    sign);
-        }
+        String sign = header == null ? signOfProxy(request) : "it has the header " + header;
+        return sign == null
+                ? Caller.anonymous(exchange, Set.of(Role.READER, Role.CLIENT))
+                : Caller.behindProxy(exchange, sign);
     }
 
     /** Returns the name of a header that only proxies send, or null. */
@@ -95,12 +81,14 @@ public final class LoopbackTrust {
         String host = HostHeader.withoutBrackets(HostHeader.withoutPort(given));
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         boolean isHere = address == null
-                ? host.equalsIgnoreCase("localhost") || firstLabel(host).equalsIgnoreCase(hostName)
+                ? firstLabel(host).equalsIgnoreCase("localhost")
+                        || firstLabel(host).equalsIgnoreCase(hostName)
                 : address.isLoopbackAddress() || address.isAnyLocalAddress();
         return isHere ? null : "it is for the host " + host;
     }
 
     private static String firstLabel(String name) {
-        return name.replaceFirst("\\..*", "");
+        int dot = name.indexOf('.');
+        return dot < 0 ? name : name.substring(0, dot);
     }
 }

@@ -28,8 +28,12 @@ public final class NamedClients implements AutoCloseable {
     static final int MAX_BYTES = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(NamedClients.class);
-    private static final Pattern LINE =
-            Pattern.compile("([A-Za-z0-9][A-Za-z0-9._@-]{0,63})\\h+(" + Tokens.Source.TOKEN + ")(?:\\h+#.*)?");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}");
+    private static final Pattern LINE = Pattern.compile("(" + NAME + ")\\h+(" + Tokens.Source.TOKEN + ")(?:\\h+#.*)?");
+    private static final Pattern HOST_NAME = Pattern.compile(".+\\.[A-Za-z]+");
+    /** What generators of tokens print: hexadecimal digits, Base32 or Base64. */
+    private static final Pattern GENERATED =
+            Pattern.compile("[\\p{XDigit}-]+|(?=.*\\d)\\p{Alnum}{20,}|(?=.*[a-z])(?=(?:.*[A-Z]){4})[\\w-]+");
 
     private final Path file;
     private final ScheduledExecutorService timer =
@@ -100,7 +104,10 @@ public final class NamedClients implements AutoCloseable {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             Matcher pair = LINE.matcher(line);
-            if (pair.matches() && !TextFileDecoder.isQuoted(pair.group(2))) {
+            if (pair.matches() && isSwapped(pair.group(1), pair.group(2))) {
+                found.problems.add("line " + (i + 1) + " is refused, because its token looks like a name; put the name"
+                        + " first, and then a token from openssl rand -hex 24");
+            } else if (pair.matches() && !TextFileDecoder.isQuoted(pair.group(2))) {
                 String other = found.names.putIfAbsent(ByteBuffer.wrap(Tokens.digest(pair.group(2))), pair.group(1));
                 if (other != null && !other.equals(pair.group(1))) {
                     found.problems.add("line " + (i + 1) + " repeats the token of " + other);
@@ -112,6 +119,15 @@ public final class NamedClients implements AutoCloseable {
             }
         }
         return found;
+    }
+
+    /** Whether the columns would be valid in the other order too, and are more plausible in that order. */
+    private static boolean isSwapped(String name, String token) {
+        return Tokens.Source.TOKEN.matcher(name).matches()
+                && NAME.matcher(token).matches()
+                && !GENERATED.matcher(token).matches()
+                && (GENERATED.matcher(name).matches()
+                        || HOST_NAME.matcher(token).matches());
     }
 
     @Override

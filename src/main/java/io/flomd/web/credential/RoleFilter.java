@@ -72,8 +72,7 @@ public final class RoleFilter implements WebFilter {
         Role needed = roleFor(exchange.getRequest().getMethod(), path);
         if (!Caller.of(exchange).may(needed)) {
             listener.accept(HttpEvent.FORBIDDEN);
-            return ApiProblem.needs(needed.word(), Caller.of(exchange).isKnown())
-                    .answer(exchange.getResponse());
+            return ApiProblem.needs(needed.word(), Caller.of(exchange)).answer(exchange.getResponse());
         }
         if (needed != Role.NONE) {
             // The response depends on the caller and on the current state, so it must not be cached.

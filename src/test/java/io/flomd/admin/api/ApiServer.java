@@ -86,6 +86,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
     public static final int MAX_STREAMS = 3;
     public static final int MAX_WRONG = 3;
     public static final int MAX_POLLS = 20;
+    public static final int MAX_LEASE_STREAMS = 20;
     public static final int MAX_LEASES = 50;
     public static final int MAX_LEASES_OF_SOURCE = 40;
 
@@ -179,6 +180,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
                 new LeaseSettings(
                         new LeaseBounds(Duration.ofMillis(100), Duration.ofDays(1), Duration.ofDays(7)),
                         MAX_POLLS,
+                        MAX_LEASE_STREAMS,
                         new AccessControl(
                                 AccessRules.of(List.of(
                                         "deny resource=/forbidden", "deny resource=/calm what=priority|replace")),
@@ -273,7 +275,7 @@ public final class ApiServer implements AutoCloseable, Consumer<HttpEvent> {
         return beginToAskLease(secret, method, path, form, form.length());
     }
 
-    /** @param length value of {@code Content-Length} */
+    /** Begins a request that has this value of {@code Content-Length}. */
     public Socket beginToAskLease(String secret, String method, String path, String form, int length)
             throws IOException {
         return beginToAsk(

@@ -16,12 +16,15 @@ import io.flomd.client.LockLoss;
 import io.flomd.client.LockRequest;
 import io.flomd.client.ServerAddress;
 import io.flomd.client.transport.TcpTransport;
+import io.flomd.engine.EngineClock;
+import io.flomd.server.ServerSettings;
 import io.flomd.server.TestServer;
 import io.flomd.server.TlsTestServer;
 import io.flomd.table.model.SessionInfo;
 import io.flomd.table.model.ViewQuery;
 import io.flomd.testing.MostlyWaits;
 import io.flomd.testing.ScriptedServer;
+import io.flomd.testing.SystemRequirements;
 import io.flomd.tls.TestAuthority;
 import io.flomd.tls.TlsFiles;
 import io.flomd.wire.ReturnCode;
@@ -166,6 +169,28 @@ class ClientTlsTest {
             try (TestServer server = TlsTestServer.start(files, false)) {
                 assertThat(failure(server, ClientTls.of(good)).code())
                         .isEqualTo(ReturnCode.SSL_GET_VERIFY_RESULT_ERROR);
+            }
+        }
+    }
+
+    @Test
+    void refusesCertificateOfOtherHostsByDefaultUnlessServerIsOnLoopback() throws Exception {
+        String address = SystemRequirements.requireNonLoopbackAddress();
+        SslContext context = TlsTestServer.context(authority.files(
+                certificate -> certificate.subject("CN=" + TestServer.PEER_ID).addSanDnsName("web1.example.com")));
+        ServerSettings.Tls tls = new ServerSettings.Tls(() -> context, false, false);
+        try (TestServer server =
+                new TestServer(TestServer.withTls(TestServer.settings(address), tls), EngineClock.WALL)) {
+            ClientSettings.Builder settings = ClientSettings.builder(
+                    new ServerAddress.Tcp(address, server.address().getPort()));
+            try (FlomClient client = new FlomClient(
+                    settings.tls(ClientTls.of(good).checkingPeerId()).build())) {
+                assertThat(catchThrowableOfType(FlomException.class, () -> client.acquire(LockRequest.of("r"))))
+                        .hasMessageContainingAll("is for web1.example.com", "--tls-check-host-name=no");
+            }
+            try (FlomClient client = new FlomClient(
+                    settings.tls(ClientTls.of(good).acceptingOtherHosts()).build())) {
+                assertThat(client.acquire(LockRequest.of("r")).isHeld()).isTrue();
             }
         }
     }

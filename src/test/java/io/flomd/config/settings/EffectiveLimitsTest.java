@@ -23,7 +23,7 @@ class EffectiveLimitsTest {
             new FlomProperties.Http(List.of(), 8, 256, Duration.ofMinutes(1), Duration.ofSeconds(1));
 
     private static final FlomProperties.Lease LEASES = new FlomProperties.Lease(
-            Duration.ofSeconds(1), Duration.ofDays(1), Duration.ofDays(7), 1_000, Duration.ofSeconds(1));
+            Duration.ofSeconds(1), Duration.ofDays(1), Duration.ofDays(7), 1_000, 1_000, Duration.ofSeconds(1));
 
     static {
         try (ConfigurableApplicationContext context = Bound.run()) {
@@ -134,16 +134,16 @@ class EffectiveLimitsTest {
     @ParameterizedTest
     @CsvSource({
         // With plenty of descriptors, HTTP gets its configured maximum and lock clients get the rest.
-        "1048576, 1047260, 256, 1000",
-        "11340, 10024, 256, 1000",
-        // With few descriptors, HTTP gets 20% of them and long polls get 10%. Neither gets fewer than 8.
-        "960, 630, 180, 90",
-        "160, 70, 20, 10",
-        "90, 14, 8, 8"
+        "1048576, 1046260, 256, 1000",
+        "21340, 19024, 256, 1000",
+        // With few descriptors, HTTP gets 20% of them and long polls and streams 5% each. None gets fewer than 8.
+        "960, 630, 180, 45",
+        "160, 64, 20, 8",
+        "90, 6, 8, 8"
     })
     void reservesMostFileDescriptorsForLockClients(long left, long forLocks, int forHttp, int forPolls) {
         assertThat(FileDescriptorBudget.share(left, HTTP, LEASES))
-                .isEqualTo(new FileDescriptorBudget(forLocks, forHttp, forPolls));
+                .isEqualTo(new FileDescriptorBudget(forLocks, forHttp, forPolls, forPolls));
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -47,6 +48,22 @@ class NamedClientsTest {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(output).contains(file + ": line 2 "));
         assertThat(output).doesNotContain(OLD, NEW);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "9f86d081884c7d659a2feaa0c55ad015, billing-worker.example.com, false",
+        "9f86d081884c7d659a2feaa0c55ad015, billing-worker-production, false",
+        "a-long-secret-of-my-own, billing-worker.example.com, false",
+        "billing-worker.example.com, 9f86d081884c7d659a2feaa0c55ad015, true",
+        "billing-worker.example.com, a-long-secret-of-my-own, true",
+        "5f0c1e2d3b4a59687766554433221100, 9f86d081884c7d659a2feaa0c55ad015, true",
+        "5f0c1e2d3b4a59687766554433221100, qZ3-xTr_8LmWv0aKpYd2, true"
+    })
+    void refusesOnlyLineWithSwappedColumns(String first, String second, boolean isValid) throws IOException {
+        try (NamedClients clients = new NamedClients(write(first + " " + second))) {
+            assertThat(clients.nameOf(second)).isEqualTo(isValid ? first : null);
+        }
     }
 
     @Test

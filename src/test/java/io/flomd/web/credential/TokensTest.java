@@ -58,7 +58,7 @@ class TokensTest {
     }
 
     private static List<Role> allowed(Role role) {
-        Caller caller = new Caller("x", "192.0.2.1", 4711, Set.of(role), () -> "x");
+        Caller caller = new Caller("x", "192.0.2.1", 4711, Set.of(role), () -> "x", null);
         return Stream.of(Role.values()).filter(caller::may).toList();
     }
 

@@ -1,0 +1,84 @@
+package io.flomd.leaseapi;
+
+import io.flomd.engine.LockEngine;
+import io.flomd.table.model.LeaseKey;
+import io.flomd.table.model.LeaseStatus;
+import io.flomd.table.model.LeaseView;
+import io.flomd.web.ApiProblem;
+import io.flomd.web.ProblemType;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Limits the event streams of leases. A holder gets its promise through its stream, so at the limit it takes the place
+ * of the oldest stream whose lease holds no lock. Thread-safe.
+ */
+final class StreamLimit {
+    private final LockEngine engine;
+    private final int max;
+    private final Runnable onReached;
+    /** The lease of each stream, by the future that ends the stream. */
+    private final Map<CompletableFuture<Boolean>, LeaseKey> open = new LinkedHashMap<>();
+
+    /** @param onReached called for each stream that is refused or ended because of the limit */
+    StreamLimit(LockEngine engine, int max, Runnable onReached) {
+        this.engine = engine;
+        this.max = max;
+        this.onReached = onReached;
+    }
+
+    /**
+     * Counts a stream for as long as it is subscribed, or fails with an {@link ApiProblem}.
+     *
+     * @param stream creates the stream, which must end when its argument emits
+     */
+    Flux<String> limit(LeaseKey key, Function<Mono<Boolean>, Flux<String>> stream) {
+        return Flux.using(() -> admit(key), end -> stream.apply(Mono.fromFuture(end, true)), this::remove);
+    }
+
+    private CompletableFuture<Boolean> admit(LeaseKey key) {
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        // The engine is asked outside the monitor, because a stream may end on a thread that has the engine's lock.
+        while (!add(end, key)) {
+            onReached.run();
+            if (!holdsLock(key) || !endStreamWithoutLock()) {
+                throw ApiProblem.of(
+                        ProblemType.TOO_MANY_POLLS,
+                        "flom.lease.max-streams = " + max + ": too many event streams are open; try again");
+            }
+        }
+        return end;
+    }
+
+    private boolean endStreamWithoutLock() {
+        for (Map.Entry<CompletableFuture<Boolean>, LeaseKey> stream : copy().entrySet()) {
+            if (!holdsLock(stream.getValue())) {
+                remove(stream.getKey());
+                stream.getKey().complete(true);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean holdsLock(LeaseKey key) {
+        LeaseView view = engine.query(table -> table.lease(key));
+        return view != null && view.requests().stream().anyMatch(request -> request.status() == LeaseStatus.HELD);
+    }
+
+    private synchronized boolean add(CompletableFuture<Boolean> end, LeaseKey key) {
+        return open.size() < max && open.put(end, key) == null;
+    }
+
+    private synchronized void remove(CompletableFuture<Boolean> end) {
+        open.remove(end);
+    }
+
+    private synchronized Map<CompletableFuture<Boolean>, LeaseKey> copy() {
+        return new LinkedHashMap<>(open);
+    }
+}
