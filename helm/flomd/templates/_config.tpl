@@ -67,7 +67,7 @@
     "discovery" $discovery
     "http" (dict "allowed-hosts" (include "flomd.hostNames" . | fromYamlArray))
     "network" $network
-    "server" (dict "drain-timeout" (include "flomd.drainTime" .) "shutdown-from" "127.0.0.1,::1")
+    "server" (dict "drain-timeout" (include "flomd.drainTime" .))
     "tls" $tls -}}
 {{- $management := dict -}}
 {{- if gt (int .Values.service.managementPort) 0 -}}

@@ -25,7 +25,6 @@ data:
         - locks.example.com
       server:
         drain-timeout: 15s
-        shutdown-from: 127.0.0.1,::1
     server:
       address: 0.0.0.0
       port: 8080

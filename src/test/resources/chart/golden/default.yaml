@@ -110,7 +110,6 @@ data:
         - flomd.locking.svc.cluster.local
       server:
         drain-timeout: 15s
-        shutdown-from: 127.0.0.1,::1
     server:
       address: 0.0.0.0
       port: 8080

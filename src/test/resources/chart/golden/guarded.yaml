@@ -98,7 +98,6 @@ data:
         - flomd.locking.svc.cluster.local
       server:
         drain-timeout: 15s
-        shutdown-from: 127.0.0.1,::1
       tls:
         certificate: /etc/flomd/tls/tls.crt
         client-auth: token

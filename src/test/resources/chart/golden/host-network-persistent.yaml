@@ -53,7 +53,6 @@ data:
         network-interface: eth0
       server:
         drain-timeout: 15s
-        shutdown-from: 127.0.0.1,::1
     server:
       address: 0.0.0.0
       port: 8080

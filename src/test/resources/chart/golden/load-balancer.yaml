@@ -26,7 +26,6 @@ data:
         - locks.example.com
       server:
         drain-timeout: 15s
-        shutdown-from: 127.0.0.1,::1
       tls:
         certificate: /etc/flomd/tls/tls.crt
         client-auth: token

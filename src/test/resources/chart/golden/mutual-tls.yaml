@@ -29,7 +29,6 @@ data:
         - flomd.locking.svc.cluster.local
       server:
         drain-timeout: 15s
-        shutdown-from: 127.0.0.1,::1
       tls:
         ca-certificate: /etc/flomd/tls/ca.crt
         certificate: /etc/flomd/tls/tls.crt

@@ -69,7 +69,7 @@ class ChartConfigTest {
                     .getPort();
             exchange("127.0.0.6", locks, MessageWriter.encode(new FlomMessage.Shutdown(null, true)));
             await().atMost(Duration.ofMinutes(1)).until(() -> output.toString().contains("ignored, permission denied"));
-            assertThat(context.getBean(ServerProperties.class).shutdownFrom()).containsExactly("127.0.0.1", "::1");
+            assertThat(context.getBean(ServerProperties.class).shutdownFrom()).isEmpty();
         }
     }
 
