@@ -54,9 +54,9 @@ class OptionReferenceTest {
     void documentedDefaultsMatchActualDefaults() {
         for (Option option : Options.ALL) {
             if (option.key != null && !option.defaultValue.isEmpty() && option != Options.RESOURCE_TIMEOUT) {
-                assertThat(configuration(option + "=" + option.defaultValue))
-                        .as(option.name)
-                        .isEqualTo(configuration("-V"));
+                // A comma introduces an exception to the default.
+                String usual = option.defaultValue.split(",", 2)[0];
+                assertThat(configuration(option + "=" + usual)).as(option.name).isEqualTo(configuration("-V"));
             }
         }
     }
