@@ -47,7 +47,7 @@ record DetachedLock(FlomClient client, CommandSettings settings, CommandContext 
                     + "' is an invalid value; expected the key that --take printed and a time, such as KEY=2h");
         }
         String key = key("--extend", value.substring(0, equals));
-        OptionValues.warnIfBare("--extend", time, context.output());
+        OptionValues.checkUnit("--extend", time, context.output());
         return change(key, Duration.ofMillis(millis));
     }
 

@@ -6,6 +6,7 @@ import io.flomd.cli.terminal.CommandFailure;
 import io.flomd.cli.terminal.ExitCase;
 import io.flomd.cli.terminal.ExitStatus;
 import io.flomd.cli.terminal.Output;
+import io.flomd.flomconf.BareTime;
 import io.flomd.flomconf.FlomConf;
 import io.flomd.flomconf.InvisibleCharacterCheck;
 import io.flomd.text.EscapedText;
@@ -66,7 +67,7 @@ public final class OptionValues extends SettingValues {
         if (settings.action.acquiresLock() && (settings.leaseMillis > 0 || hasAny(NEEDING_LEASE))) {
             new LeaseOptions(settings, line).apply();
         }
-        warn();
+        checkDoubtfulValues();
     }
 
     private boolean hasAny(List<Option> options) {
@@ -78,8 +79,8 @@ public final class OptionValues extends SettingValues {
         return false;
     }
 
-    /** Warns about values that are valid, but probably not what the user means. */
-    private void warn() {
+    /** Reports values that can be parsed, but are probably not what the user means. */
+    private void checkDoubtfulValues() throws CommandFailure {
         for (Given given : line.given()) {
             Option option = given.option();
             String value = given.value();
@@ -89,14 +90,19 @@ public final class OptionValues extends SettingValues {
                     output.err("Warning: the name is '" + EscapedText.of(value) + "', with " + doubt);
                 }
             } else if (value != null && option.argument == Option.Argument.TIME && !option.isInOriginal) {
-                warnIfBare(given.spelling(), value, output);
+                checkUnit(given.spelling(), value, output);
             }
         }
     }
 
-    /** Warns if a time other than 0 has no unit. */
-    public static void warnIfBare(String spelling, String time, Output output) {
+    /** Refuses a {@link BareTime}, and warns about any other positive time without a unit. */
+    public static void checkUnit(String spelling, String time, Output output) throws CommandFailure {
         Long millis = CInteger.parse(time);
+        String remedy = millis == null ? null : BareTime.remedy(millis);
+        if (remedy != null) {
+            throw CommandFailure.error(
+                    "flom: " + spelling + " is '" + EscapedText.of(time) + "', but must be " + remedy);
+        }
         if (millis != null && millis > 0) {
             output.err(OptionHints.forBareTime(spelling, millis));
         }

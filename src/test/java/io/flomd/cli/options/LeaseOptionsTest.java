@@ -56,7 +56,7 @@ class LeaseOptionsTest {
                 "--lease -- true | 30000 | 0 | 0",
                 "--lease true | 30000 | 0 | 0",
                 "--lease=1m true | 60000 | 0 | 0",
-                "--lease=0x10 true | 16 | 0 | 0",
+                "--lease=0x1000 true | 4096 | 0 | 0",
                 "--keep=50m true | 30000 | 3000000 | 0",
                 "--keep 50m true | 30000 | 3000000 | 0",
                 "--hold=2h --lease=10s true | 10000 | 0 | 7200000",

@@ -70,7 +70,10 @@ class OptionHintsTest {
                 "--reconnect-timeout=",
                 "--extend=kkkkkkkkkkkkkkkkkkkkkk="
             })
-    void warnsAboutATimeWithoutAUnit(String option) {
+    void refusesShortTimeWithoutAUnitAndWarnsAboutLongerOne(String option) {
+        CommandRun refused = withoutServer(option + "999");
+        assertThat(refused.exitStatus()).isEqualTo(99);
+        assertThat(refused.out() + refused.err()).contains("must be a time with a unit, such as 999s or 999ms");
         assertThat(withoutServer(option + "3600").err()).contains(" is 3600ms. Use 3600s for seconds");
         assertThat(withoutServer(option + "3600ms").err()).doesNotContain("warning");
     }
