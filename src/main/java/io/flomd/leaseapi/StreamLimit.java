@@ -6,8 +6,9 @@ import io.flomd.table.model.LeaseStatus;
 import io.flomd.table.model.LeaseView;
 import io.flomd.web.ApiProblem;
 import io.flomd.web.ProblemType;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
@@ -21,8 +22,18 @@ final class StreamLimit {
     private final LockEngine engine;
     private final int max;
     private final Runnable onReached;
-    /** The lease of each stream, by the future that ends the stream. */
-    private final Map<CompletableFuture<Boolean>, LeaseKey> open = new LinkedHashMap<>();
+    /** The oldest stream is first. */
+    private final Set<OpenStream> open = new LinkedHashSet<>();
+
+    /** Streams are compared by identity. */
+    private static final class OpenStream {
+        final LeaseKey key;
+        final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+        OpenStream(LeaseKey key) {
+            this.key = key;
+        }
+    }
 
     /** @param onReached called for each stream that is refused or ended because of the limit */
     StreamLimit(LockEngine engine, int max, Runnable onReached) {
@@ -37,13 +48,14 @@ final class StreamLimit {
      * @param stream creates the stream, which must end when its argument emits
      */
     Flux<String> limit(LeaseKey key, Function<Mono<Boolean>, Flux<String>> stream) {
-        return Flux.using(() -> admit(key), end -> stream.apply(Mono.fromFuture(end, true)), this::remove);
+        return Flux.using(
+                () -> admit(key), admitted -> stream.apply(Mono.fromFuture(admitted.end, true)), this::remove);
     }
 
-    private CompletableFuture<Boolean> admit(LeaseKey key) {
-        CompletableFuture<Boolean> end = new CompletableFuture<>();
+    private OpenStream admit(LeaseKey key) {
+        OpenStream stream = new OpenStream(key);
         // The engine is asked outside the monitor, because a stream may end on a thread that has the engine's lock.
-        while (!add(end, key)) {
+        while (!add(stream)) {
             onReached.run();
             if (!holdsLock(key) || !endStreamWithoutLock()) {
                 throw ApiProblem.of(
@@ -51,14 +63,14 @@ final class StreamLimit {
                         "flom.lease.max-streams = " + max + ": too many event streams are open; try again");
             }
         }
-        return end;
+        return stream;
     }
 
     private boolean endStreamWithoutLock() {
-        for (Map.Entry<CompletableFuture<Boolean>, LeaseKey> stream : copy().entrySet()) {
-            if (!holdsLock(stream.getValue())) {
-                remove(stream.getKey());
-                stream.getKey().complete(true);
+        for (OpenStream stream : copy()) {
+            if (!holdsLock(stream.key)) {
+                remove(stream);
+                stream.end.complete(true);
                 return true;
             }
         }
@@ -70,15 +82,15 @@ final class StreamLimit {
         return view != null && view.requests().stream().anyMatch(request -> request.status() == LeaseStatus.HELD);
     }
 
-    private synchronized boolean add(CompletableFuture<Boolean> end, LeaseKey key) {
-        return open.size() < max && open.put(end, key) == null;
+    private synchronized boolean add(OpenStream stream) {
+        return open.size() < max && open.add(stream);
     }
 
-    private synchronized void remove(CompletableFuture<Boolean> end) {
-        open.remove(end);
+    private synchronized void remove(OpenStream stream) {
+        open.remove(stream);
     }
 
-    private synchronized Map<CompletableFuture<Boolean>, LeaseKey> copy() {
-        return new LinkedHashMap<>(open);
+    private synchronized List<OpenStream> copy() {
+        return List.copyOf(open);
     }
 }

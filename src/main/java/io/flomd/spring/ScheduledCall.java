@@ -77,6 +77,12 @@ final class ScheduledCall implements JobLock {
             LOG.atLevel(call.isRunElsewhere(Duration.ZERO) ? Level.DEBUG : Level.WARN)
                     .log("Skipped, because onBusy is SKIP: {}", busy.getMessage());
             return false;
+        } catch (CancellationException shutdown) {
+            if (onBusy == Locked.OnBusy.THROW) {
+                throw shutdown;
+            }
+            LOG.warn("Skipped, because onBusy is SKIP: {}", shutdown.getMessage());
+            return false;
         }
     }
 

@@ -54,8 +54,6 @@ final class JobRecords {
         out.writeInt(agenda.schedules().size());
         for (WatchedSchedule watched : agenda.schedules()) {
             out.writeText(watched.schedule().encode());
-            out.writeLong(watched.program());
-            out.writeLong(watched.firstMillis());
             out.writeLong(watched.lastMillis());
             out.writeLong(watched.statedMillis());
             out.writeLong(watched.settledMillis());
@@ -79,13 +77,7 @@ final class JobRecords {
 
     private static WatchedSchedule readSchedule(SnapshotReader in) {
         return new WatchedSchedule(
-                JobSchedule.decode(in.readText()),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong(),
-                in.readLong());
+                JobSchedule.decode(in.readText()), in.readLong(), in.readLong(), in.readLong(), in.readLong());
     }
 
     private static JobGap readGap(SnapshotReader in) {

@@ -58,7 +58,10 @@ final class JobRules {
             return new JobAnswer(JobVerdict.FAILED, last).withRetryIn(retryInMillis(last, message, nowMillis));
         } else if (last == null && job.mayHaveDropped(id, nowMillis)) {
             return JobAnswer.refused(
-                    "the period " + id + " is older than the " + JobHistory.MAX_RUNS + " runs that it remembers");
+                    "the period " + id + " is older than the " + JobHistory.MAX_RUNS + " runs that it remembers"
+                            + (id.isScheduled()
+                                    ? "; if the hosts are in several time zones, give their calls the same TZ"
+                                    : ""));
         } else if (running != null
                 && !running.id().isAfter(id)
                 && !running.origin().hasOtherExpression(originOf(message))) {

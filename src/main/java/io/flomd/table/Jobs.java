@@ -1,6 +1,7 @@
 package io.flomd.table;
 
 import io.flomd.resource.JobMessage;
+import io.flomd.resource.JobPeriod;
 import io.flomd.resource.JobSchedule;
 import io.flomd.resource.JobVerdict;
 import io.flomd.resource.LockMode;
@@ -351,14 +352,19 @@ public final class Jobs {
                         == null;
     }
 
-    /** Twins that got separate records below table level 8 continue with the one that has run last. */
+    /**
+     * Twins that got separate records below table level 8 continue with the one that has run last, if they have the
+     * same period. Otherwise that record would not say what the other twin has done.
+     */
     private void dropTwins(ResourceName name) {
         List<JobHistory> records = recordsOf(name);
         if (records.size() > 1) {
             records.sort(Comparator.comparing((JobHistory job) -> job.running() != null)
                     .thenComparingLong(
                             job -> job.runs().isEmpty() ? 0 : job.runs().get(0).startMillis()));
-            records.subList(0, records.size() - 1).forEach(job -> forget(job.name()));
+            JobPeriod period = records.remove(records.size() - 1).calls().period();
+            records.removeIf(job -> period == null || !period.equals(job.calls().period()));
+            records.forEach(job -> forget(job.name()));
         }
     }
 

@@ -86,7 +86,6 @@ final class JobCalls {
         ResourceName name = JOB;
         ZoneId zone = ZoneOffset.UTC;
         String id;
-        long program;
         long statedMillis;
         int retries;
         private JobMessage first;
@@ -117,7 +116,7 @@ final class JobCalls {
                     retries,
                     overdue,
                     0,
-                    new JobMessage.Details(program, 0, 0, statedMillis != 0),
+                    new JobMessage.Details(0, 0, 0, statedMillis != 0),
                     schedule);
         }
 

@@ -162,16 +162,25 @@ class JobSchedulesTest {
         succeed("11T03:00", "0 3 * * 1");
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, ok", "2, overdue"})
-    void editedExpressionReplacesTheOldOneIfTheProgramIsTheSame(long program, String alert) {
-        JobCalls.Call old = calls.at("11T04:00").call(AT_4);
-        old.program = 1;
-        old.run(0);
-        JobCalls.Call edited = calls.at("12T03:00").call(AT_3);
-        edited.program = program;
-        edited.run(0);
-        assertThat(alertAt("12T12:00")).isEqualTo(alert);
+    @Test
+    void secondLineWithTheSameProgramDoesNotEndTheWatchOverTheFirst() {
+        succeed("15T03:00", WEEKDAYS);
+        succeed("16T03:00", "0 3 * * 6");
+        assertThat(alertAt("18T04:00")).isEqualTo("ok");
+        assertThat(alertAt("18T04:01")).isEqualTo("overdue");
+    }
+
+    @Test
+    void hostThatStillHasADayStandsInForOneWithTheExpression() {
+        succeed("11T03:00", AT_3);
+        JobCalls.Call slow = calls.at("12T03:00").call("day");
+        slow.begin();
+        assertThat(alertAt("12T05:00")).isEqualTo("ok");
+        slow.end(0);
+        succeed("13T03:00", "day");
+        assertThat(alertAt("14T04:00")).isEqualTo("ok");
+        assertThat(calls.gaps()).isEmpty();
+        assertThat(alertAt("14T04:01")).isEqualTo("overdue");
     }
 
     @Test
@@ -233,6 +242,16 @@ class JobSchedulesTest {
         succeed("13T03:00", "day");
         assertThat(twinAt("13T03:00").run(0)).isEqualTo(SUCCEEDED);
         assertThat(calls.table.jobs().list(calls.now)).hasSize(1);
+    }
+
+    @Test
+    void twinsWithDifferentPeriodsKeepTheirRecordsInAnUpgrade() {
+        calls = new JobCalls(7);
+        succeed("11T03:00", "month");
+        twinAt("12T03:00").run(0);
+        calls.apply(new LockCommand.RaiseLevel(8, 0));
+        assertThat(calls.call("month").run(0)).isEqualTo(SUCCEEDED);
+        assertThat(calls.table.jobs().list(calls.now)).hasSize(2);
     }
 
     private JobCalls.Call twinAt(String time) {

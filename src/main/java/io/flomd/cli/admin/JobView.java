@@ -27,6 +27,13 @@ record JobView(String json, JsonObject job) {
             new Column("TIME", Fit.FIXED),
             new Column("CLIENT", Fit.CUT_END));
     static final int PIPE_WIDTH = 1_000;
+    static final String OLD_LINE = "Each period of a job is watched. If you have edited or removed one, run"
+            + " flom --forget NAME --reason TEXT between two runs.";
+
+    /** Whether a job with several periods needs attention, perhaps only because one of them is no longer used. */
+    static boolean mayExpectOldLine(String state, String periods) {
+        return (state.equals("overdue") || state.equals("failed")) && periods.contains(";");
+    }
 
     /** Returns null if the service knows no such job. */
     static @Nullable JobView find(ServiceHttp http, String name) throws CommandFailure {
@@ -53,6 +60,9 @@ record JobView(String json, JsonObject job) {
         long stated = job.number("overdueAfterMillis");
         lines.add("Last success: " + time(job.text("lastSuccess")) + ". Overdue after: " + time(job.text("overdueAt"))
                 + (stated == 0 ? "." : " (--overdue-after=" + TimeWithUnit.of(stated) + ")."));
+        if (mayExpectOldLine(job.text("state"), job.text("period"))) {
+            lines.add(OLD_LINE);
+        }
         JsonObject pause = job.object("pause");
         if (!pause.text("until").isEmpty()) {
             lines.add("Paused until " + time(pause.text("until"))

@@ -35,6 +35,8 @@ public record JobsCommand(ServiceHttp http, CommandSettings settings, Output out
             new Column("OUTCOME", Fit.FIXED),
             new Column("PERIOD", Fit.OPTIONAL),
             new Column("CLIENT", Fit.OPTIONAL));
+    private static final int STATE = 1;
+    private static final int PERIOD = 5;
 
     public int run() throws CommandFailure, InterruptedException {
         boolean onlyFailing = settings.line.has(Options.FAILING);
@@ -108,6 +110,9 @@ public record JobsCommand(ServiceHttp http, CommandSettings settings, Output out
             rows.forEach(table::add);
             int width = output.terminalWidth();
             table.lines(width == 0 ? JobView.PIPE_WIDTH : width).forEach(output::out);
+            if (rows.stream().anyMatch(row -> JobView.mayExpectOldLine(row.get(STATE), row.get(PERIOD)))) {
+                output.out(JobView.OLD_LINE);
+            }
         } else if (!onlyFailing) {
             output.out("The server knows no scheduled jobs.");
         }

@@ -53,7 +53,7 @@ public record PauseCommand(ServiceHttp http, CommandLine line, Output output) {
     }
 
     private JsonObject send(String method, @Nullable String typedName, String query) throws CommandFailure {
-        String name = CommandSettings.shownName(String.valueOf(typedName));
+        String name = CommandSettings.shownName(String.valueOf(typedName).replaceFirst("(?<=.)/$", ""));
         ServiceHttp.Answer answer = http.asOperator(method, ServiceHttp.jobPath(name) + "/pause" + query);
         if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
             Problem problem = answer.response().problem();

@@ -21,11 +21,12 @@ public record JobAgenda(List<WatchedSchedule> schedules, List<JobGap> gaps, long
     public static final int MAX_SCHEDULES = 8;
     public static final int MAX_GAPS = 10;
 
-    /** Returns the expressions that have neither expired nor been replaced. */
+    /**
+     * Returns the expressions that have not expired. An edited line looks like a second one, so none replaces another.
+     */
     public List<WatchedSchedule> watched(long nowMillis) {
         List<WatchedSchedule> watched = new ArrayList<>(schedules);
-        watched.removeIf(
-                one -> one.isExpired(nowMillis) || Items.any(schedules, other -> one.isReplacedBy(other, nowMillis)));
+        watched.removeIf(one -> one.isExpired(nowMillis));
         return watched;
     }
 
@@ -51,7 +52,9 @@ public record JobAgenda(List<WatchedSchedule> schedules, List<JobGap> gaps, long
     JobAgenda calledBy(JobMessage message, JobHistory job, long nowMillis) {
         JobSchedule given = message.schedule();
         if (given == null) {
-            return schedules.isEmpty() ? this : new JobAgenda(List.copyOf(watched(nowMillis)), gaps, excusedMillis);
+            List<WatchedSchedule> called = watched(nowMillis);
+            called.replaceAll(one -> one.calledByDay(message));
+            return schedules.isEmpty() ? this : new JobAgenda(List.copyOf(called), gaps, excusedMillis);
         }
         WatchedSchedule before = find(given.key());
         WatchedSchedule after = before == null

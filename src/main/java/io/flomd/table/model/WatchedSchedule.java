@@ -4,6 +4,7 @@ import io.flomd.resource.JobMessage;
 import io.flomd.resource.JobSchedule;
 import io.flomd.resource.RunId;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -11,27 +12,19 @@ import org.jspecify.annotations.Nullable;
  * One cron expression of a job, and what its callers still owe. Times are milliseconds since the epoch. Immutable.
  *
  * @param schedule begins with the latest time for which a caller has arrived
- * @param program the checksum of the latest caller's program, or 0
- * @param firstMillis when the expression was first called
- * @param lastMillis when it was last called
+ * @param lastMillis when the expression was last called
  * @param statedMillis the overdue time that a user has chosen, or 0
  * @param settledMillis when a run last succeeded or was excused; at first, the time of the first call
  * @param owedMillis when the oldest run that is still owed has to succeed; 0 if the current run has succeeded or is
  *     excused
  */
 public record WatchedSchedule(
-        JobSchedule schedule,
-        long program,
-        long firstMillis,
-        long lastMillis,
-        long statedMillis,
-        long settledMillis,
-        long owedMillis) {
+        JobSchedule schedule, long lastMillis, long statedMillis, long settledMillis, long owedMillis) {
     /** How long after its time the first caller of a run may arrive. */
     public static final Duration GRACE = Duration.ofHours(1);
 
     static WatchedSchedule first(JobSchedule schedule, JobMessage message, long nowMillis) {
-        return new WatchedSchedule(schedule, 0, nowMillis, nowMillis, 0, nowMillis, schedule.millis(1))
+        return new WatchedSchedule(schedule, nowMillis, 0, nowMillis, schedule.millis(1))
                 .calledBy(schedule, message, nowMillis);
     }
 
@@ -51,18 +44,30 @@ public record WatchedSchedule(
             next = given;
         }
         long stated = message.details().statesOverdue() ? message.overdueMillis() : statedMillis;
-        return new WatchedSchedule(
-                next, message.details().program(), firstMillis, nowMillis, stated, settledMillis, owed);
+        return new WatchedSchedule(next, nowMillis, stated, settledMillis, owed);
+    }
+
+    /** Notes a caller that still has the period {@code day}, and means one of the coming times. */
+    WatchedSchedule calledByDay(JobMessage message) {
+        List<JobSchedule.Time> times = schedule.times();
+        for (int index = 1; index <= times.size() - JobSchedule.MIN_TIMES; index++) {
+            if (JobRun.isOnDay(schedule.run(index), message.run(), message.period())) {
+                JobSchedule next = new JobSchedule(schedule.expression(), times.subList(index, times.size()));
+                long owed = owedMillis != 0 ? owedMillis : schedule.millis(2);
+                return new WatchedSchedule(next, lastMillis, statedMillis, settledMillis, owed);
+            }
+        }
+        return this;
     }
 
     /** Notes that the current run has succeeded or is excused. */
     WatchedSchedule settled(long atMillis) {
-        return new WatchedSchedule(schedule, program, firstMillis, lastMillis, statedMillis, atMillis, 0);
+        return new WatchedSchedule(schedule, lastMillis, statedMillis, atMillis, 0);
     }
 
     /** Notes the success of an earlier run. It counts only for a stated overdue time. */
     WatchedSchedule succeededLate(long atMillis) {
-        return new WatchedSchedule(schedule, program, firstMillis, lastMillis, statedMillis, atMillis, owedMillis);
+        return new WatchedSchedule(schedule, lastMillis, statedMillis, atMillis, owedMillis);
     }
 
     RunId current() {
@@ -81,16 +86,6 @@ public record WatchedSchedule(
     long missedMillis(int index) {
         long late = schedule.millis(index) + GRACE.toMillis();
         return index + 1 < schedule.times().size() ? Math.min(late, schedule.millis(index + 1)) : late;
-    }
-
-    /**
-     * Whether this expression was edited into another one: that one appeared after its last call with the same program,
-     * and it has missed its own next time.
-     */
-    boolean isReplacedBy(WatchedSchedule other, long nowMillis) {
-        return other.firstMillis > lastMillis
-                && nowMillis > missedMillis(1)
-                && (program == other.program || program == 0 || other.program == 0);
     }
 
     boolean isExpired(long nowMillis) {

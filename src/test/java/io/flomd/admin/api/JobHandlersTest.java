@@ -94,6 +94,17 @@ class JobHandlersTest {
     }
 
     @Test
+    void commandNamesTheRemedyIfAJobWithSeveralExpressionsHasFailed() {
+        int port = api.server.address().getPort();
+        CommandRun.at(port, "-r", "/e/x", "--once-per=0 3 1 1 *", "false");
+        assertThat(operator("--jobs", "--failing").out()).doesNotContain("--forget");
+        CommandRun.at(port, "-r", "/e/x", "--once-per=0 4 1 1 *", "true");
+        assertThat(operator("--jobs", "--failing").out()).contains("edited or removed", "--forget");
+        assertThat(operator("--show", "/e/x").out()).contains("edited or removed");
+        assertThat(operator("--pause", "/e/", "--for=1h", "--reason=x").out()).startsWith("Paused /e (1 job)");
+    }
+
+    @Test
     void refusesToForgetRunningJob() throws InterruptedException {
         try (FlomClient client = new FlomClient(ClientSettings.builder(
                         ServerAddress.tcp("127.0.0.1", api.server.address().getPort()))
