@@ -27,6 +27,7 @@ record OrdinaryRollout(int pods, int drainScrapes) {
             flom_table_bytes 1000
             flom_resources 10
             flom_leases 10
+            flom_jobs_usage 0
             flom_connections 10
             flom_limits_allowed{limit="max-table-bytes"} 100000
             flom_limits_allowed{limit="max-resources"} 100000

@@ -20,7 +20,7 @@ class LibraryJarsIT {
             List.of("access", "admission", "engine", "table", "observability", "server");
 
     /** Packages of the client library that are not part of its API. */
-    private static final Set<String> INTERNAL = Set.of("http", "json", "shaded", "text");
+    private static final Set<String> INTERNAL = Set.of("cron", "http", "json", "shaded", "text");
 
     private static Set<String> typesOf(String... jars) throws IOException {
         Set<String> types = new TreeSet<>();

@@ -2,6 +2,7 @@ package io.flomd.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -23,7 +24,9 @@ class ConnectionOwnerTest {
             String who, String hexPort, int user, int inode, boolean expected) {
         List<String> sockets = List.of(socket("6D6F", "1267", 990, 80), socket(hexPort, "6D6F", user, inode));
         assertThat(ConnectionOwner.isPrivileged(
-                        sockets, new InetSocketAddress("127.0.0.1", 4711), new InetSocketAddress("127.0.0.1", 28015)))
+                        sockets,
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 4711),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 28015)))
                 .as(who)
                 .isEqualTo(expected);
     }
