@@ -5,6 +5,7 @@ import io.flomd.client.lease.LeaseDriver;
 import io.flomd.client.transport.SleepDetector;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +43,8 @@ final class ClientLeases {
     /** @throws IllegalStateException if the client is closed */
     synchronized LeaseDriver ofJobs() {
         calls.requireOpen();
-        if (usual != null && calls.settings.isLeaseStated()) {
-            return usual;
+        if (calls.settings.isLeaseStated()) {
+            return Objects.requireNonNull(usual);
         } else if (ofJobs == null) {
             ofJobs = new LeaseDriver(calls, JobCall.DEFAULT_LEASE, sleep);
         }
@@ -56,10 +57,10 @@ final class ClientLeases {
     }
 
     synchronized List<LeaseDriver> all() {
-        if (ofJobs == null) {
-            return usual == null ? List.of() : List.of(usual);
+        if (usual == null) {
+            return List.of();
         }
-        return usual == null ? List.of(ofJobs) : List.of(usual, ofJobs);
+        return ofJobs == null ? List.of(usual) : List.of(usual, ofJobs);
     }
 
     private static final class Use implements JobCall.Scope {

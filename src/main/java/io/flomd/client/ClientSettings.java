@@ -524,7 +524,7 @@ public final class ClientSettings {
          * its lease expires, unless {@link #crashDetection} is on.
          *
          * <p>The original FLoM daemon has no leases, so with that server {@link FlomClient#acquire} fails. The default
-         * is null, which means no lease, except for {@linkplain FlomClient#runOnce scheduled jobs}.
+         * is null, which means no lease.
          */
         public Builder lease(@Nullable Duration time) {
             lease = time;

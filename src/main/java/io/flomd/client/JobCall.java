@@ -103,7 +103,8 @@ public final class JobCall {
      * Begins a call, which fixes its period.
      *
      * @param onOutage is called after each failed attempt to reach a server
-     * @throws IllegalArgumentException if the request is not {@linkplain #requireSuitable suitable}
+     * @throws IllegalArgumentException if the client has no lease, or the request is not {@linkplain #requireSuitable
+     *     suitable}
      */
     public JobCall(FlomClient client, LockRequest request, OncePer once, Consumer<FlomException> onOutage) {
         this(client, request, once, onOutage, JobCaller.LIBRARY);
@@ -118,6 +119,10 @@ public final class JobCall {
             JobCaller caller) {
         OncePer once = caller.zone() == null ? schedule : schedule.withOffsets(caller.zone());
         requireSuitable(request);
+        if (client.settings().lease() == null) {
+            throw new IllegalArgumentException(
+                    "a job that runs " + once + " requires a client with a lease (ClientSettings.Builder.lease)");
+        }
         long nowMillis = client.wallMillis.getAsLong();
         this.client = client;
         this.lease = leaseOf(client, request);

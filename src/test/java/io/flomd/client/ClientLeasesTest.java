@@ -63,18 +63,6 @@ class ClientLeasesTest {
     }
 
     @Test
-    void clientWithoutALeaseHasOneOnlyForItsJobs() throws Exception {
-        try (FlomClient client = new FlomClient(settings.build())) {
-            assertThat(client.runOnce(
-                            JOB,
-                            ONCE,
-                            lock -> assertThat(client.leaseLeft().orElseThrow()).isGreaterThan(SHORT)))
-                    .isTrue();
-            assertThat(client.acquire(OTHER).lease()).isNull();
-        }
-    }
-
-    @Test
     void closeReleasesTheLocksOfBothLeasesAndRefusesFurtherJobs() throws Exception {
         FlomClient client = new FlomClient(settings.defaultLease(SHORT).build());
         List<HeldLock> locks = new ArrayList<>(List.of(client.acquire(OTHER)));

@@ -1,6 +1,7 @@
 package io.flomd.cli.options;
 
 import io.flomd.cli.terminal.CommandFailure;
+import io.flomd.client.JobCall;
 import io.flomd.client.OncePer;
 import io.flomd.text.EscapedText;
 import java.time.Duration;
@@ -8,9 +9,6 @@ import java.util.Objects;
 
 /** Applies the options of a scheduled job, and rejects those that would break its promise. */
 record JobOptions(CommandSettings settings, CommandLine line) {
-    /** Long enough for a job to survive a crash and restart of the server. */
-    private static final int DEFAULT_LEASE_MILLIS = 120_000;
-
     void apply() throws CommandFailure {
         for (Option option : OptionValues.OF_JOBS) {
             if (line.has(option) && !line.has(Options.ONCE_PER) && !line.has(Options.RUN_ID)) {
@@ -40,7 +38,7 @@ record JobOptions(CommandSettings settings, CommandLine line) {
         }
         settings.trustsExitStatus = line.has(Options.TRUST_EXIT_STATUS);
         // A shorter lease from a configuration file is meant for other commands. --lease=TIME is applied later.
-        settings.leaseMillis = Math.max(settings.leaseMillis, DEFAULT_LEASE_MILLIS);
+        settings.leaseMillis = Math.max(settings.leaseMillis, (int) JobCall.DEFAULT_LEASE.toMillis());
     }
 
     private OncePer read() {

@@ -79,8 +79,10 @@ class JobHandlersTest {
     void commandForgetsAllJobsBelowAPathThatAreNotRunning() throws InterruptedException {
         List.of("/r/1", "/r/2/x", "/rest").forEach(name -> run(name, "true"));
         assertThat(operator("--forget", "/r", "--reason=bug").err()).contains("no record of job '/r'");
-        try (FlomClient client = new FlomClient(ClientSettings.of(
-                ServerAddress.tcp("127.0.0.1", api.server.address().getPort())))) {
+        try (FlomClient client = new FlomClient(ClientSettings.builder(
+                        ServerAddress.tcp("127.0.0.1", api.server.address().getPort()))
+                .lease(Duration.ofMinutes(1))
+                .build())) {
             client.runOnce(LockRequest.ofText("/r/3"), OncePer.runId("first"), lock -> {
                 CommandRun forget = operator("--forget", "/r/", "--reason=bug");
                 assertThat(forget.out()).contains("at or below /r (2)");
@@ -180,7 +182,9 @@ class JobHandlersTest {
         assertThat(CommandRun.at(port, "-r/db/vacuum", yearly, "false")).isEqualTo(new CommandRun(92, "", ""));
         assertThat(CommandRun.at(port, "-r/db/new", yearly, "--status=paused=0", "false"))
                 .isEqualTo(new CommandRun(0, "", ""));
-        try (FlomClient client = new FlomClient(ClientSettings.of(ServerAddress.tcp("127.0.0.1", port)))) {
+        try (FlomClient client = new FlomClient(ClientSettings.builder(ServerAddress.tcp("127.0.0.1", port))
+                .lease(Duration.ofMinutes(1))
+                .build())) {
             LockRequest job = LockRequest.ofText("/db/java");
             assertThat(client.runOnce(job, OncePer.period("day"), lock -> fail("it has run")))
                     .isFalse();
