@@ -112,14 +112,14 @@ def a_job_is_lost_when_its_process_ends_or_its_hold_time_expires(stage: Stage) -
     terminated.program.process.terminate()
     hanging.start(name=f"{stage.name}/hang", hold=SHORT_TTL)
 
-    def are_lost() -> bool:
-        jobs = [stage.service.job(f"{stage.name}/{end}") for end in ("exit", "term", "hang")]
-        return all(job["runs"][0]["outcome"] == "lost" for job in jobs)
+    def latest() -> list[str]:
+        return [stage.service.job(f"{stage.name}/{end}")["runs"][0]["outcome"] for end in ("exit", "term", "hang")]
 
-    eventually("the losses", are_lost)
+    eventually("the losses", lambda: latest() == ["lost"] * 3)
     hanging.send("return")
     hanging.expect("error", type="LockLostError")
-    assert are_lost()
+    # Work that ends after its hold time corrects the record, as flom does.
+    assert latest() == ["lost", "lost", "failed"]
 
 
 @scenario()
