@@ -186,3 +186,9 @@ def the_lease_is_kept_under_the_fake_timers_of_jest(stage: Stage) -> None:
         test('locks', () => Promise.all([new Client(undefined, { ttlMs: 8000 }), new FakeClient()].map(hold)), 60000);
         """)
     run(stage, PROJECT / "target/clients/node_modules/.bin/jest", "--no-cache", FLOM_URL=stage.service.url)
+
+
+@scenario("node")
+def an_old_node_is_told_which_release_it_needs(stage: Stage) -> None:
+    load = f"try {{ require('{CLIENTS}/node/src/index.js') }} catch (error) {{ console.log(error.message) }}"
+    assert "needs Node.js 26" in run(stage, "node", "-e", f"delete process.getBuiltinModule; {load}")

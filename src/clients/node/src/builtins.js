@@ -1,5 +1,7 @@
 'use strict';
 
+if (!process.getBuiltinModule) throw new Error(`flomd needs Node.js 26 or later, but this is ${process.version}`);
+
 // The modules of Node. An ES module bundle has no require().
 exports.asyncHooks = process.getBuiltinModule('node:async_hooks');
 exports.crypto = process.getBuiltinModule('node:crypto');
