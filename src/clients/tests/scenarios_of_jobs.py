@@ -320,11 +320,14 @@ def a_job_that_is_cancelled_before_its_work_uses_up_no_attempt(stage: Stage) -> 
 
 
 @scenario()
-def only_a_job_and_the_locks_that_it_takes_have_the_long_lease(stage: Stage) -> None:
+def only_an_infrequent_job_and_the_locks_that_it_takes_have_the_long_lease(stage: Stage) -> None:
     command = (
         ("node", f"{PROGRAMS}/job_leases.mjs") if stage.client == "node" else (*PYTHON, f"{PROGRAMS}/job_leases.py")
     )
-    program, seen = stage.run(*command, stage.name, FLOM_URL=stage.service.url), set()
+    short = ("minute", "4m", "* * * * *", "*/4 9-17 * * mon-fri", "30,0,34 3 * * *")
+    long = ("5m", "day", "*/5 * * * *", "*/7 * * * *", "0,58 3 * * *", "0 3 * * *")
+    periods = json.dumps([(period, 30 if period in short else 120) for period in short + long])
+    program, seen = stage.run(*command, stage.name, periods, FLOM_URL=stage.service.url), set()
     while "stated" not in seen:
         ttls = program.expect("holding")["ttls"]
         for part, seconds in ttls.items():

@@ -6,8 +6,8 @@ export interface ClientOptions {
   /** A PEM file with the certificate authorities to trust. Defaults to `$FLOM_CA_FILE`. */
   caFile?: string;
   /**
-   * The time after which the server frees the locks of a client that has fallen silent. By default that is 30 seconds,
-   * and 2 minutes for a scheduled job and the locks that it takes.
+   * The time after which the server frees the locks of a client that has fallen silent. By default that is 30 seconds.
+   * A scheduled job and the locks that it takes have 2 minutes, unless its period is shorter than 5 minutes.
    */
   ttlMs?: number;
   /**

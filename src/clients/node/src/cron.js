@@ -62,15 +62,33 @@ function usualSpelling(expression) {
  */
 function matches(usual, time) {
   const fields = usual.split(' ');
-  const has = (/** @type {number} */ i, /** @type {number} */ value) =>
-    fields[i].split(',').some((item) => {
-      const [span, step = 1] = item.split('/');
-      const [first, last = first] = span === '*' ? [LOWEST[i], HIGHEST[i]] : span.split('-').map(Number);
-      return value >= first && value <= last && (value - first) % Number(step) === 0;
-    });
+  const has = (/** @type {number} */ i, /** @type {number} */ value) => hasValue(fields, i, value);
   const days = [has(2, time.getUTCDate()), has(4, time.getUTCDay()) || has(4, time.getUTCDay() || 7)];
   const isDay = [fields[2][0], fields[4][0]].includes('*') ? days.every(Boolean) : days.some(Boolean);
   return has(0, time.getUTCMinutes()) && has(1, time.getUTCHours()) && has(3, time.getUTCMonth() + 1) && isDay;
+}
+
+/**
+ * Returns the ascending minutes of an expression in its usual spelling.
+ *
+ * @param {string} usual
+ */
+function minutesOf(usual) {
+  const fields = usual.split(' ');
+  return [...Array(HIGHEST[0] + 1).keys()].filter((minute) => hasValue(fields, 0, minute));
+}
+
+/**
+ * @param {string[]} fields
+ * @param {number} i
+ * @param {number} value
+ */
+function hasValue(fields, i, value) {
+  return fields[i].split(',').some((item) => {
+    const [span, step = 1] = item.split('/');
+    const [first, last = first] = span === '*' ? [LOWEST[i], HIGHEST[i]] : span.split('-').map(Number);
+    return value >= first && value <= last && (value - first) % Number(step) === 0;
+  });
 }
 
 /**
@@ -96,4 +114,5 @@ function isValid(item, low, high) {
 exports.changesAround = changesAround;
 exports.isExpression = isExpression;
 exports.matches = matches;
+exports.minutesOf = minutesOf;
 exports.usualSpelling = usualSpelling;

@@ -3,7 +3,7 @@
 const { clearTimeout, setTimeout } = require('./builtins.js').timers;
 const { isExpression } = require('./cron.js');
 const { UnavailableError, errorOf } = require('./errors.js');
-const { TRIGGER_MARGIN_MS } = require('./period.js');
+const { TRIGGER_MARGIN_MS, isFrequent } = require('./period.js');
 const { Deadline } = require('./time.js');
 
 /**
@@ -47,6 +47,7 @@ class JobWait {
     this.#messages = messages;
     this.#statedMs = statedMs;
     this.#needsOutcome = needsOutcome(messages.parameters);
+    this.needsLongLease = !isFrequent(messages.parameters.period);
   }
 
   /** How much longer the request may wait for a server. */

@@ -1,7 +1,7 @@
 'use strict';
 
 // Reads periods as the server does, so that a call can end its wait in time and FakeClient can refuse a mistake.
-const { matches, usualSpelling } = require('./cron.js');
+const { matches, minutesOf, usualSpelling } = require('./cron.js');
 const { Deadline } = require('./time.js');
 
 /**
@@ -16,6 +16,7 @@ const EARLY_MS = 5000;
 const TRIGGER_MARGIN_MS = 2000;
 // A client looks this many minutes ahead for the next time of an expression, which covers its search for a server.
 const LOOKAHEAD_MINUTES = 10;
+const SHORTEST_INFREQUENT_MINUTES = 5;
 
 const MINUTE_MS = 60_000;
 const HOUR = 60;
@@ -45,6 +46,19 @@ function parsePeriod(text) {
   const shift = beginning.length > 0 ? shiftOf(minutes, beginning.join('@')) : 0;
   const divides = minutes > DAY || (minutes < HOUR ? HOUR : DAY) % minutes === 0;
   return divides && shift >= 0 && shift < Math.min(minutes, 28 * DAY) ? { minutes, shift } : undefined;
+}
+
+/**
+ * Returns whether the runs follow each other so closely that the long lease of a dead holder would block the next ones.
+ *
+ * @param {string | null} text
+ */
+function isFrequent(text) {
+  const period = parsePeriod(text ?? '');
+  if (period) return period.minutes < SHORTEST_INFREQUENT_MINUTES;
+  const usual = usualSpelling(text ?? '');
+  const minutes = usual ? minutesOf(usual) : [];
+  return minutes.some((minute, i) => i > 0 && minute - minutes[i - 1] < SHORTEST_INFREQUENT_MINUTES);
 }
 
 /**
@@ -119,5 +133,6 @@ function timeOf(text) {
 
 exports.EARLY_MS = EARLY_MS;
 exports.TRIGGER_MARGIN_MS = TRIGGER_MARGIN_MS;
+exports.isFrequent = isFrequent;
 exports.parsePeriod = parsePeriod;
 exports.timeInPeriod = timeInPeriod;

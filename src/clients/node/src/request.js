@@ -60,7 +60,7 @@ class Request extends Claim {
     super(quote(terms.resource.resource), terms.owner);
     this.service = service;
     this.terms = terms;
-    this.#ttlMs = terms.ttlMs ?? service.ttlFor(this, terms.jobWait !== undefined);
+    this.#ttlMs = terms.ttlMs ?? service.ttlFor(this, terms.jobWait?.needsLongLease ?? false);
     this.#outage = service.transport.outage;
     this.#waitEnd = new Deadline(terms.waitMs);
     this.#searchEnd = new Deadline(service.searchMs);

@@ -18,7 +18,7 @@ const DEFAULT_JOB_TTL_MS = 120_000;
 
 /**
  * What the locks of one client share. It owns the leases, and replaces each when it has ended or was given up. Unless
- * the application states a TTL, jobs have a second lease with a longer one.
+ * the application states a TTL, infrequent jobs have a second lease with a longer one.
  */
 class Service {
   /** @type {Map<number, Lease>} by their TTLs */
@@ -65,10 +65,10 @@ class Service {
    * Chooses the lease of a request. A caller that holds a lock stays on that lock's lease.
    *
    * @param {Claim} claim
-   * @param {boolean} isJob
+   * @param {boolean} needsLongLease
    */
-  ttlFor(claim, isJob) {
-    const [usual, other] = isJob ? [this.#jobTtlMs, this.#ttlMs] : [this.#ttlMs, this.#jobTtlMs];
+  ttlFor(claim, needsLongLease) {
+    const [usual, other] = needsLongLease ? [this.#jobTtlMs, this.#ttlMs] : [this.#ttlMs, this.#jobTtlMs];
     return other !== usual && this.#leases.get(other)?.isHeldByCallerOf(claim) ? other : usual;
   }
 

@@ -1,4 +1,5 @@
-// Takes locks in and around jobs, and pauses while it holds them. The argument is the beginning of their names.
+// Takes locks in and around jobs, and pauses while it holds them. The arguments are the beginning of their names,
+// and a JSON list of periods with their leases.
 import { once } from 'node:events';
 import { Client } from '../../node/src/index.js';
 
@@ -42,5 +43,7 @@ await started?.task;
 await client.withLock(name('outer'), () =>
   job('enclosed', () => client.withLock(name('within'), () => show({ enclosed: 30, within: 30 }))),
 );
+for (const [index, [period, ttl]] of JSON.parse(process.argv[3]).entries())
+  await client.oncePer(name(`period${index}`), period, { runId: 'a' }, () => show({ [`period${index}`]: ttl }));
 await job('stated', () => show({ stated: 600 }), new Client(undefined, { ttlMs: 600_000 }));
 process.stdin.destroy();

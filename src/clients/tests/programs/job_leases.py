@@ -1,4 +1,7 @@
-"""Takes locks in and around jobs, and pauses while it holds them. The argument is the beginning of their names."""
+"""Takes locks in and around jobs, and pauses while it holds them.
+
+The arguments are the beginning of their names, and a JSON list of periods with their leases.
+"""
 
 from __future__ import annotations
 
@@ -78,4 +81,6 @@ with client.lock(name("outer")):
 held = client.lock(name("outer")).acquire()
 within("after")
 held.release()
+for index, (period, ttl) in enumerate(json.loads(sys.argv[2])):
+    client.once_per(name(f"period{index}"), period, run_id="a")(show)(**{f"period{index}": ttl})
 stated.once_per(name("stated"), run_id="a")(lambda: show(stated=600))()

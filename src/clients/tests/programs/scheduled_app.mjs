@@ -5,8 +5,7 @@ import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, JobFailedError } from '../../node/src/index.js';
 
-// The period is shorter than the default lease of a job.
-const locks = new Client(undefined, { ttlMs: 30_000 });
+const locks = new Client();
 
 /** @type {(minute: number, event: string) => void} */
 const note = (minute, event) => appendFileSync('events', `${minute} node ${process.pid} ${event}\n`);

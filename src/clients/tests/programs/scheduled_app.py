@@ -16,8 +16,7 @@ preload_app = True
 control_socket_disable = True
 loglevel = "warning"
 
-# The period is shorter than the default lease of a job.
-locks = flomd.Client(ttl=30)
+locks = flomd.Client()
 # The workers inherit a client that already has a lease.
 locks.lock("/migration").acquire().release()
 

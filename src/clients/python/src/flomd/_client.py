@@ -34,7 +34,8 @@ class Client:
         token: The bearer token, or a function that returns the current one. Defaults to ``$FLOM_TOKEN``.
         ca_file: A PEM file with the certificate authorities to trust. Defaults to ``$FLOM_CA_FILE``.
         ttl: Seconds after which the server frees the locks of a client that has fallen silent. By default that is
-            30 seconds, and 2 minutes for a scheduled job and the locks that it takes.
+            30 seconds. A scheduled job and the locks that it takes have 2 minutes, unless its period is shorter than
+            5 minutes.
         timeout: Seconds for which a request is repeated if no server answers. By default that is 10 seconds, and a
             request that may wait for its lock also waits for a server, for at most 6 minutes.
         name: How others see this client. Defaults to ``user@host program[pid]``.

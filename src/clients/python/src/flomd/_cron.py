@@ -60,6 +60,11 @@ def matches(usual: str, time: datetime.datetime) -> bool:
     return has(0, time.minute) and has(1, time.hour) and has(3, time.month) and is_day
 
 
+def minutes_of(usual: str) -> list[int]:
+    """Return the ascending minutes of an expression in its usual spelling."""
+    return sorted({minute for item in usual.split()[0].split(",") for minute in _values_of(item, *_RANGES[0])})
+
+
 def _values_of(item: str, low: int, high: int) -> range:
     span, _, step = item.partition("/")
     bounds = [low, high] if span == "*" else [int(bound) for bound in span.split("-")]

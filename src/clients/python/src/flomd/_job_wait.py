@@ -7,7 +7,7 @@ from ._errors import LockBusyError, UnavailableError, error_of
 from ._http import Json
 from ._job_messages import JobMessages, is_exiting
 from ._lock import Lock
-from ._period import TRIGGER_MARGIN
+from ._period import TRIGGER_MARGIN, is_frequent
 from ._request import Request, Terms
 from ._support import Deadline, log
 
@@ -134,7 +134,8 @@ class JobRequest(Request):
     """Waits without a limit at the server, and leaves the queue when the JobWait says so."""
 
     def __init__(self, wait: JobWait, terms: Terms, owner: str) -> None:
-        super().__init__(wait.messages.service, terms, owner, is_job=True)
+        needs_long_lease = not is_frequent(wait.messages.parameters["period"])
+        super().__init__(wait.messages.service, terms, owner, needs_long_lease)
         self._job_wait = wait
         self._repetition = Deadline(0)
         self._seen_wakes = 0

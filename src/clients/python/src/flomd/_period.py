@@ -8,7 +8,7 @@ import re
 from collections.abc import Callable
 from typing import NamedTuple
 
-from ._cron import matches, usual_spelling
+from ._cron import matches, minutes_of, usual_spelling
 from ._http import Json
 from ._support import Deadline
 
@@ -18,6 +18,7 @@ EARLY_TIME = 5
 TRIGGER_MARGIN = 2
 # A client looks this many minutes ahead for the next time of an expression, which covers its search for a server.
 LOOKAHEAD_MINUTES = 10
+SHORTEST_INFREQUENT_MINUTES = 5
 
 _HOUR = 60
 _DAY = 24 * _HOUR
@@ -52,6 +53,15 @@ def parse_period(text: str) -> Period | None:
     if not 0 <= shift < min(minutes, 28 * _DAY):
         return None
     return Period(minutes, shift) if minutes > _DAY or (_HOUR if minutes < _HOUR else _DAY) % minutes == 0 else None
+
+
+def is_frequent(text: str | None) -> bool:
+    """Whether the runs follow each other so closely that the long lease of a dead holder would block the next ones."""
+    if period := parse_period(text or ""):
+        return period.minutes < SHORTEST_INFREQUENT_MINUTES
+    usual = usual_spelling(text or "")
+    minutes = minutes_of(usual) if usual else []
+    return any(later - earlier < SHORTEST_INFREQUENT_MINUTES for earlier, later in zip(minutes, minutes[1:]))
 
 
 def time_in_period(job: Json) -> Callable[[], float]:

@@ -36,12 +36,12 @@ class Terms(NamedTuple):
 class Request(Claim):
     """Sends the request, and repeats it whenever it is woken. Only a response grants the lock, never an event."""
 
-    def __init__(self, service: Service, terms: Terms, owner: str, is_job: bool = False) -> None:
+    def __init__(self, service: Service, terms: Terms, owner: str, needs_long_lease: bool = False) -> None:
         super().__init__(terms.label, owner, terms.on_lost)
         self.service = service
         self.terms = terms
         self.answer: Json = {}
-        self.ttl = ttl_of_running_job(service) or service.ttl_for(self, is_job)
+        self.ttl = ttl_of_running_job(service) or service.ttl_for(self, needs_long_lease)
         self._wait_end = NEVER if terms.wait == math.inf else Deadline(terms.wait)
         self._search_end = Deadline(service.search_time)
         self._retry_end: Deadline | None = None

@@ -26,7 +26,7 @@ DEFAULT_JOB_TTL = 120.0
 class Service:
     """Owns the client's leases, and replaces each when it has ended or was given up. Thread-safe.
 
-    Unless the application states a TTL, jobs have a second lease with a longer one.
+    Unless the application states a TTL, infrequent jobs have a second lease with a longer one.
 
     Attributes:
         entry_lanes: Send the first attempts of tasks. Each name has one lane, which keeps the order of calls.
@@ -76,9 +76,9 @@ class Service:
     def leases(self) -> list[Lease]:
         return list(self._leases.values())
 
-    def ttl_for(self, claim: Claim, is_job: bool) -> float:
+    def ttl_for(self, claim: Claim, needs_long_lease: bool) -> float:
         """Choose the lease of a request. A caller that holds a lock stays on that lock's lease."""
-        usual, other = (self._job_ttl, self._ttl) if is_job else (self._ttl, self._job_ttl)
+        usual, other = (self._job_ttl, self._ttl) if needs_long_lease else (self._ttl, self._job_ttl)
         lease = self._leases.get(other) if other != usual else None
         return other if lease and lease.is_held_by_caller_of(claim) else usual
 

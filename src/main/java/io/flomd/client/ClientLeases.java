@@ -11,9 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the lease of a request. Unless the application has stated a lease, a scheduled job and the locks that its
  * thread takes have a long one of their own. The job then survives a crash of the server, while the other locks still
- * pass on quickly after a crash of this client. Thread-safe.
+ * pass on quickly after a crash of this client. So do those of a {@linkplain OncePer#isFrequent frequent} job.
+ * Thread-safe.
  */
 final class ClientLeases {
+    /** This lease outlasts a crash and prompt restart of the server. */
+    static final Duration OF_JOBS = Duration.ofMinutes(2);
+
     /** Null if the client's locks belong to connections. */
     private final @Nullable LeaseDriver usual;
 
@@ -41,12 +45,12 @@ final class ClientLeases {
     }
 
     /** @throws IllegalStateException if the client is closed */
-    synchronized LeaseDriver ofJobs() {
+    synchronized LeaseDriver ofJob(OncePer once) {
         calls.requireOpen();
-        if (calls.settings.isLeaseStated()) {
-            return Objects.requireNonNull(usual);
+        if (calls.settings.isLeaseStated() || once.isFrequent()) {
+            return Objects.requireNonNull(current());
         } else if (ofJobs == null) {
-            ofJobs = new LeaseDriver(calls, JobCall.DEFAULT_LEASE, sleep);
+            ofJobs = new LeaseDriver(calls, OF_JOBS, sleep);
         }
         return ofJobs;
     }

@@ -46,9 +46,6 @@ public final class JobCall {
     /** The exit status that is recorded for work that has outlasted its hold time. */
     public static final int HOLD_EXPIRED = 95;
 
-    /** The lease of a job whose caller states none. It outlasts a crash and prompt restart of the server. */
-    public static final Duration DEFAULT_LEASE = Duration.ofMinutes(2);
-
     /** How long a due run of a framework waits for a busy lock if the application states no time. */
     public static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
 
@@ -124,7 +121,7 @@ public final class JobCall {
         }
         long nowMillis = client.wallMillis.getAsLong();
         this.client = client;
-        this.lease = leaseOf(client, request);
+        this.lease = leaseOf(client, request, once);
         this.sender = new JobSender(client, lease);
         this.request = request;
         this.onOutage = onOutage.andThen(outage -> noteOutage());
@@ -140,14 +137,14 @@ public final class JobCall {
     }
 
     /** A thread that already holds the job's name may reuse that lock, and only its lease can begin an attempt. */
-    private static LeaseDriver leaseOf(FlomClient client, LockRequest request) {
+    private static LeaseDriver leaseOf(FlomClient client, LockRequest request, OncePer once) {
         for (ThreadHold hold : ThreadHold.recordOf(client).overlapping(request.resource())) {
             LeaseDriver ofHold = hold.covers(request) ? hold.held().lease() : null;
             if (ofHold != null) {
                 return ofHold;
             }
         }
-        return client.leases.ofJobs();
+        return client.leases.ofJob(once);
     }
 
     /** Gives the locks that the current thread takes the job's lease, until the result is closed. */

@@ -28,6 +28,8 @@ public final class OncePer {
     /** How long before the end of its period a call in an application stops waiting. */
     private static final long TRIGGER_MARGIN_MILLIS = 2_000;
 
+    private static final int SHORTEST_INFREQUENT_MINUTES = 5;
+
     private final @Nullable JobPeriod period;
     private final @Nullable Timetable timetable;
     private final @Nullable RunId named;
@@ -151,6 +153,13 @@ public final class OncePer {
      */
     boolean needsOutcome() {
         return named != null || (timetable != null && retries > 0);
+    }
+
+    /** Whether the runs follow each other so closely that the long lease of a dead holder would block the next ones. */
+    boolean isFrequent() {
+        return timetable == null
+                ? period != null && period.minutes() < SHORTEST_INFREQUENT_MINUTES
+                : timetable.hasGapBelow(SHORTEST_INFREQUENT_MINUTES);
     }
 
     /** Returns the first message of a call that begins at this time. */

@@ -4,10 +4,14 @@ import io.flomd.resource.JobPeriod;
 import io.flomd.resource.JobSchedule;
 import io.flomd.resource.JobSchedule.Time;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongToIntFunction;
 import java.util.function.LongUnaryOperator;
+import org.springframework.scheduling.support.CronExpression;
 
 /** The times at which a cron expression is due. Instants are seconds since the epoch. Immutable. */
 public abstract sealed class Timetable permits DebianTimetable, SpringTimetable {
@@ -40,6 +44,22 @@ public abstract sealed class Timetable permits DebianTimetable, SpringTimetable 
      */
     public static Timetable ofSpring(String expression, LongUnaryOperator next) {
         return new SpringTimetable(expression, next);
+    }
+
+    /** Whether the minute field names two minutes that are closer together than this. It depends on no time zone. */
+    public boolean hasGapBelow(int minutes) {
+        CronExpression hourly = CronExpression.parse("0 " + text.minute() + " * * * *");
+        LocalDateTime start = LocalDate.EPOCH.atStartOfDay();
+        LocalDateTime previous = start.minusMinutes(minutes);
+        for (LocalDateTime time = hourly.next(start.minusSeconds(1));
+                Objects.requireNonNull(time).getHour() == 0;
+                time = hourly.next(time)) {
+            if (time.isBefore(previous.plusMinutes(minutes))) {
+                return true;
+            }
+            previous = time;
+        }
+        return false;
     }
 
     /** Returns the first time that is due after this instant. */

@@ -23,7 +23,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param server Address of the server: a host with an optional port, a comma-separated list of cluster nodes,
  *     multicast:GROUP, or the path of a Unix domain socket.
  * @param lease Time to live of the application's lease. Locks survive a node failure, or an outage of less than half
- *     this time. The server's default minimum is 1s. Unless it is set, scheduled jobs have a lease of two minutes.
+ *     this time. The server's default minimum is 1s. Unless it is set, scheduled jobs have a lease of two minutes if
+ *     their period is at least five minutes.
  * @param tryTimeout Timeout of a call that does not wait for a busy lock. If no server answers in time, the call throws
  *     an exception.
  * @param connectTimeout Timeout for connecting to one address of the server.

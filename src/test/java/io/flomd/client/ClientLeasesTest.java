@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientLeasesTest {
     private static final LockRequest JOB = LockRequest.ofText("/nightly");
@@ -49,6 +51,31 @@ class ClientLeasesTest {
                         .isLessThan(SHORT);
             });
             assertThat(survival(client.acquire(OTHER))).isLessThan(SHORT);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            minute               | false
+            4m                   | false
+            * * * * *            | false
+            */4 9-17 * * mon-fri | false
+            30,0,34 3 * * *      | false
+            5m                   | true
+            day                  | true
+            */5 * * * *          | true
+            */7 * * * *          | true
+            0,58 3 * * *         | true
+            0 3 * * *            | true
+            """)
+    void jobKeepsTheShortLeaseIfItsRunsAreLessThanFiveMinutesApart(String period, boolean isLong) throws Exception {
+        try (FlomClient client = new FlomClient(settings.defaultLease(SHORT).build())) {
+            assertThat(client.runOnce(
+                            JOB,
+                            OncePer.period(period).withRunId("1"),
+                            lock -> assertThat(lock.lease().left().compareTo(SHORT) > 0)
+                                    .isEqualTo(isLong)))
+                    .isTrue();
         }
     }
 
