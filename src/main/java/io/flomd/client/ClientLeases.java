@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ClientLeases {
-    /** This lease outlasts a crash and prompt restart of the server. */
-    static final Duration OF_JOBS = Duration.ofMinutes(2);
-
     /** Null if the client's locks belong to connections. */
     private final @Nullable LeaseDriver usual;
 
@@ -50,7 +47,7 @@ final class ClientLeases {
         if (calls.settings.isLeaseStated() || once.isFrequent()) {
             return Objects.requireNonNull(current());
         } else if (ofJobs == null) {
-            ofJobs = new LeaseDriver(calls, OF_JOBS, sleep);
+            ofJobs = new LeaseDriver(calls, JobCall.DEFAULT_LEASE, sleep);
         }
         return ofJobs;
     }

@@ -46,6 +46,9 @@ public final class JobCall {
     /** The exit status that is recorded for work that has outlasted its hold time. */
     public static final int HOLD_EXPIRED = 95;
 
+    /** The lease of a job whose caller states none. It outlasts a crash and prompt restart of the server. */
+    public static final Duration DEFAULT_LEASE = Duration.ofMinutes(2);
+
     /** How long a due run of a framework waits for a busy lock if the application states no time. */
     public static final Duration DEFAULT_WAIT = Duration.ofMinutes(1);
 

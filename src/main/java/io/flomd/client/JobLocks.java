@@ -45,11 +45,6 @@ public final class JobLocks {
         settings.defaultLease(time);
     }
 
-    /** Returns the lease of a job whose caller states none, given the default of other locks. */
-    public static Duration defaultLeaseOf(OncePer once, Duration usual) {
-        return once.isFrequent() ? usual : ClientLeases.OF_JOBS;
-    }
-
     /**
      * Like {@link FlomClient#close}, but releases the locks only when their jobs have ended. The loss listeners run at
      * once. If the process exits first, the server treats that as a crash.

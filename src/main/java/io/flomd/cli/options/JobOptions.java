@@ -1,7 +1,7 @@
 package io.flomd.cli.options;
 
 import io.flomd.cli.terminal.CommandFailure;
-import io.flomd.client.JobLocks;
+import io.flomd.client.JobCall;
 import io.flomd.client.OncePer;
 import io.flomd.text.EscapedText;
 import java.time.Duration;
@@ -37,9 +37,8 @@ record JobOptions(CommandSettings settings, CommandLine line) {
             throw CommandFailure.error("flom: " + EscapedText.of(String.valueOf(e.getMessage())));
         }
         settings.trustsExitStatus = line.has(Options.TRUST_EXIT_STATUS);
-        Duration lease = JobLocks.defaultLeaseOf(settings.once, Duration.ofMillis(LeaseOptions.DEFAULT_LEASE_MILLIS));
         // A shorter lease from a configuration file is meant for other commands. --lease=TIME is applied later.
-        settings.leaseMillis = Math.max(settings.leaseMillis, (int) lease.toMillis());
+        settings.leaseMillis = Math.max(settings.leaseMillis, (int) JobCall.DEFAULT_LEASE.toMillis());
     }
 
     private OncePer read() {

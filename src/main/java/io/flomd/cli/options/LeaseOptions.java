@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * without a lease never loads this class, which keeps its startup fast.
  */
 public record LeaseOptions(CommandSettings settings, CommandLine line) {
-    static final int DEFAULT_LEASE_MILLIS = 30_000;
+    private static final int DEFAULT_LEASE_MILLIS = 30_000;
     private static final int DEFAULT_TAKE_MILLIS = 3_600_000;
 
     void apply() throws CommandFailure {
