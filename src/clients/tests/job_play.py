@@ -141,11 +141,15 @@ class Play:
     def earlier_begins(self) -> None:
         self._begin(None, EARLIER)
 
-    def earlier_dies(self) -> None:
+    def earlier_dies(self, ttl: int = 15) -> None:
         """Return when the holder counts as silent. Its lease then lasts longer than a late report may take."""
-        self._other_ttl = 15
+        self._other_ttl = ttl
         self.earlier_begins()
-        time.sleep(self._other_ttl / 3 + 0.5)
+        time.sleep(ttl / 3 + 0.5)
+
+    def earlier_dies_with_long_lease(self) -> None:
+        """The rest of the lease is longer than the default wait."""
+        self.earlier_dies(102)
 
     def other_succeeds(self) -> None:
         self._end(0)
@@ -226,7 +230,7 @@ class FakePlay(Play):
         self.other_begins()
         self._fake("next_period")
 
-    def earlier_dies(self) -> None:
+    def earlier_dies(self, ttl: int = 15) -> None:
         self.earlier_begins()
         self.revoke()
         eventually("the end of the other", lambda: self._other_call and self._other_call.outcome)

@@ -125,6 +125,7 @@ SITUATIONS_OF_LIBRARIES = [
         run_id="a",
         retries=1,
     ),
+    Situation("dead holder with a long lease", f"earlier_dies_with_long_lease {RUNS}", [RAN], ["lost", "succeeded"]),
     Situation("name busy for a minute", "occupy call lasts_a_minute names_holder", [BUSY], []),
     Situation(
         "two workers on the host are queued",

@@ -97,6 +97,17 @@ def calls_with_different_run_ids_take_turns(stage: Stage) -> None:
     assert outcomes(stage) == ["succeeded", "succeeded"]
 
 
+@scenario("python", "node")
+def a_call_with_a_run_id_outwaits_the_lease_of_a_killed_holder(stage: Stage) -> None:
+    holder, caller = Caller(stage, ttl=70), Caller(stage)
+    holder.start()
+    holder.program.kill()
+    caller.call(run="b")
+    caller.expect("working")
+    caller.finish()
+    assert outcomes(stage) == ["lost", "succeeded"]
+
+
 @scenario()
 def the_wait_of_a_job_ends_two_seconds_before_its_period(stage: Stage) -> None:
     cases = [

@@ -121,6 +121,8 @@ class JobWait {
     const awaitsOutcome =
       this.#statedMs === undefined && this.#needsOutcome && this.#messages.answer.state === 'running';
     this.#waitedMs += awaitsOutcome ? 0 : this.#pauseMs;
+    // The lease of a silent holder can outlast the default wait.
+    if (this.#statedMs === undefined && 'silent' in this.#messages.answer) this.#waitedMs = 0;
     if (this.#leftMs() > 0 && !this.isDue()) throw new SkippedError();
     return (this.#isAnswered = true);
   }

@@ -96,7 +96,10 @@ class JobWait:
                 raise
             return False
         self._is_answered = True
-        if not (self._stated is None and self._needs_outcome and self.messages.answer.get("state") == "running"):
+        if self._stated is None and "silent" in self.messages.answer:
+            # The lease of a silent holder can outlast the default wait.
+            self._waited = 0.0
+        elif not (self._stated is None and self._needs_outcome and self.messages.answer.get("state") == "running"):
             self._waited += self._pause
         if self.left() > 0 and not self.is_due():
             raise SkippedError

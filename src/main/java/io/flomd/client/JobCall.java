@@ -570,6 +570,10 @@ public final class JobCall {
                 || (verdictOf(answer) == JobVerdict.HOST_WAITS && !caller.isLibrary());
         if (mayAskAgain && reply != null && reply.leftMillis() > 0 && request.mayWait()) {
             allowForLateReport();
+            if (hasDefaultWait && !client.isShuttingDown) {
+                // The lease of a silent holder can outlast the default wait.
+                wait.beginAnew();
+            }
             return reply.leftMillis();
         }
         return isOverrun && elapsedMillis() < lateReportUntilMillis ? LATE_REPORT_CHECK_MILLIS : 0;
