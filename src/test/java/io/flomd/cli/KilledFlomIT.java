@@ -191,6 +191,29 @@ class KilledFlomIT {
         assertTerminated(family);
     }
 
+    /**
+     * The guard's JVM takes longer to start than the command may stop. If the guard is killed then, the watcher acts.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void countsTheTimeToStopFromTheDeathOfFlom(boolean losesItsGuard) throws Exception {
+        Files.createDirectory(dir.resolve("bin"));
+        script(
+                "bin/java",
+                "#!/bin/sh",
+                "case $* in *LostCommand*) sleep 11" + (losesItsGuard ? "; kill -KILL $PPID; exit" : "") + " ;; esac",
+                "exec '" + System.getProperty("java.home") + "/bin/java' \"$@\"");
+        assertThat(dir.resolve("bin/java").toFile().setExecutable(true)).isTrue();
+        String job = script("job.sh", "trap 'sleep 8; echo > overlap; exit' TERM", runsAs("child"));
+        Process flom = new FlomScript(dir, server.address().getPort())
+                .start("JAVA_HOME='" + dir + "'", "flom -r foo --kill-after=10s -- sh " + job);
+        long child = awaitPid("child");
+        awaitWatcher(flom);
+        jvm(flom).destroyForcibly();
+        await().atMost(LIMIT).until(() -> !isRunning(child));
+        assertThat(dir.resolve("overlap")).doesNotExist();
+    }
+
     @Test
     void terminatesCommandWhenFlomIsKilledRightAfterStartingIt() throws Exception {
         FlomScript flomScript = new FlomScript(dir, server.address().getPort());

@@ -27,8 +27,9 @@ public record KillWatcher(@Nullable Process shell, String mark) {
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM USR1 USR2 ALRM PIPE
             read -r line && exit
+            read -r since idle </proc/uptime
             while [ -e "/proc/$GUARD/fd/0" ] && sleep 0.1; do :; done
-            exec "$RUNTIME" -XX:TieredStopAtLevel=1 "$PROGRAM" "$@"
+            exec "$RUNTIME" -XX:TieredStopAtLevel=1 "$OPTION=$since" "$PROGRAM" "$@"
             """;
 
     /**
@@ -56,6 +57,7 @@ public record KillWatcher(@Nullable Process shell, String mark) {
         // Remove the mark, so that an outer flom does not mistake the watcher for one of its command's processes.
         builder.environment().remove(ProcessTree.MARK_VARIABLE);
         builder.environment().put("GUARD", Long.toString(guard));
+        builder.environment().put("OPTION", "-D" + LostCommand.SINCE_PROPERTY);
         builder.environment().put("RUNTIME", System.getProperty("java.home") + "/bin/java");
         if (OwnRuntime.isInUse()) {
             builder.environment().remove("CLASSPATH");
