@@ -23,6 +23,10 @@ enum Client {
         return this != FLOM && this != JAVA;
     }
 
+    boolean isSpring() {
+        return this == SPRING || this == ATTACHED_SPRING;
+    }
+
     boolean usesHttp() {
         return this == PYTHON || this == NODE || this == ATTACHED_PYTHON || this == ATTACHED_NODE;
     }

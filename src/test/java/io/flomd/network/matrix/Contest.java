@@ -1,5 +1,6 @@
 package io.flomd.network.matrix;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
@@ -32,9 +33,18 @@ record Contest(Cell cell, Client client, Job holder, Job next, Job latecomer) {
         contests.stream().filter(contest -> contest.client.isCommand()).forEach(contest -> contest.holder.terminate());
         Pause.until(System.currentTimeMillis() + EXIT_MILLIS);
         contests.forEach(contest -> contest.holder.finish());
+        awaitExits(
+                contests.stream().filter(contest -> !contest.client.isSpring()).toList(), Timers.SESSION);
+        awaitExits(contests, Timers.SPRING_SHUTDOWN + Judge.SLACK_MILLIS);
+    }
+
+    private static void awaitExits(List<Contest> contests, long millis) {
         await("the holders to exit")
-                .atMost(Duration.ofMillis(Timers.SESSION))
-                .until(() -> contests.stream().allMatch(contest -> contest.holder.hasExited()));
+                .atMost(Duration.ofMillis(millis))
+                .untilAsserted(() -> assertThat(contests)
+                        .filteredOn(contest -> !contest.holder.hasExited())
+                        .map(Contest::client)
+                        .isEmpty());
     }
 
     Promise promise() {

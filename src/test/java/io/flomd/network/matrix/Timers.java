@@ -27,6 +27,9 @@ final class Timers {
 
     static final long HEARTBEAT = SESSION / 3;
 
+    /** Spring's shutdown timeout, for which an application's releases wait for a server that has promised to return. */
+    static final long SPRING_SHUTDOWN = 30_000;
+
     /** The default TTL of {@code flom --once-per}. */
     static final long RUN_LEASE = 120_000;
 
