@@ -94,6 +94,8 @@ class SearchIT extends ConsoleFixture {
         Locator holders = page.locator("section[aria-label='Held by'] .c-path a");
         assertThat(holders.first()).hasText("/orders/250");
         button(page, "Show all 300").first().click();
+        // The rows appear with the next animation frame, and until then the last row is another one.
+        assertThat(holders).hasCount(300);
         holders.last().click();
         assertThat(page.locator("h1")).hasText("/orders/300");
     }
