@@ -1,51 +1,66 @@
 {{/*
-Rejects an upgrade that Kubernetes cannot perform, that would never finish, that would cost a cluster its quorum, or
-that would start a second server.
-Helm creates new objects before it deletes old ones, so both servers would grant the same locks.
+Rejects an update of a persistent server that Kubernetes cannot perform, that would never finish, or that would cost a
+cluster its quorum.
 Tools that only render templates, such as Argo CD, skip these checks.
 Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everything that triggers a rollout.
 */}}
 {{- define "flomd.refuseUpgrade" -}}
 {{- $checksum := .checksum -}}
 {{- $ := .root -}}
+{{- range $old := (lookup "apps/v1" "StatefulSet" $.Release.Namespace "").items -}}
+{{- $isUpdated := and (eq $old.metadata.name (include "flomd.fullname" $)) (include "flomd.isServerOfRelease" (list $ $old)) -}}
+{{- if and $isUpdated $old.spec.volumeClaimTemplates (include "flomd.persistent" $) -}}
+  {{- $replicas := int $old.spec.replicas -}}
+  {{- if and (gt $replicas 1) (not $.Values.cluster.enabled) -}}
+    {{- fail (printf "this release is a cluster of %d nodes, but these values define a single server. Pass the release's values again, or use --reset-then-reuse-values" $replicas) -}}
+  {{- end -}}
+  {{- include "flomd.refuseOtherVolumes" (dict "root" $ "claim" (first $old.spec.volumeClaimTemplates).spec) -}}
+  {{- if and (gt $replicas 1) (eq (mul $.Values.replicaCount (include "flomd.nodes" $)) 1) -}}
+    {{- include "flomd.refuseLoneNode" (dict "root" $ "replicas" $replicas) -}}
+  {{- end -}}
+  {{- if and (gt $replicas 1) (gt (int $.Values.replicaCount) 0) -}}
+    {{- include "flomd.refuseOldCluster" (dict "root" $ "old" $old) -}}
+  {{- end -}}
+  {{- if ne (get ($old.metadata.annotations | default dict) "checksum/rollout") $checksum -}}
+    {{- include "flomd.refuseRollout" (dict "root" $ "replicas" $replicas) -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/*
+Rejects an upgrade whose StatefulSet cannot take the place of the release's server. Helm creates new objects before it
+deletes old ones, so both servers would grant the same locks.
+The remedy stops the service, so no other refusal may follow it. NOTES.txt makes this check, because Helm renders that
+file last.
+*/}}
+{{- define "flomd.refuseReplacement" -}}
 {{- $name := include "flomd.fullname" $ -}}
 {{- $persistent := include "flomd.persistent" $ -}}
-{{- $chart := printf "^%s-[0-9]" $.Chart.Name -}}
+{{- $loss := "discards all locks and the records of scheduled jobs, which could then run twice in a period. First let all jobs finish, and suspend their callers until the next period" -}}
 {{- range $kind := list "Deployment" "StatefulSet" -}}
 {{- range $old := (lookup "apps/v1" $kind $.Release.Namespace "").items -}}
-  {{- $labels := $old.metadata.labels | default dict -}}
-  {{- $ofRelease := and
-      (eq (get $labels "app.kubernetes.io/instance") $.Release.Name)
-      (eq (get $labels "app.kubernetes.io/component") "server")
-      (regexMatch $chart (get $labels "helm.sh/chart")) -}}
-  {{- $updated := and
-      (eq $kind "StatefulSet")
-      (eq $old.metadata.name $name)
-      (eq (empty $old.spec.volumeClaimTemplates) (not $persistent)) -}}
-  {{- if and $ofRelease $updated $persistent -}}
-    {{- if and (gt (int $old.spec.replicas) 1) (not $.Values.cluster.enabled) -}}
-      {{- fail (printf "this release is a cluster of %d nodes, but these values define a single server. Pass the release's values again, or use --reset-then-reuse-values" (int $old.spec.replicas)) -}}
-    {{- end -}}
-    {{- include "flomd.refuseOtherVolumes" (dict "root" $ "claim" (first $old.spec.volumeClaimTemplates).spec) -}}
-    {{- if and (gt (int $old.spec.replicas) 1) (eq (mul $.Values.replicaCount (include "flomd.nodes" $)) 1) -}}
-      {{- include "flomd.refuseLoneNode" (dict "root" $ "replicas" (int $old.spec.replicas)) -}}
-    {{- end -}}
-    {{- if and (gt (int $old.spec.replicas) 1) (gt (int $.Values.replicaCount) 0) -}}
-      {{- include "flomd.refuseOldCluster" (dict "root" $ "old" $old) -}}
-    {{- end -}}
-    {{- if ne (get ($old.metadata.annotations | default dict) "checksum/rollout") $checksum -}}
-      {{- include "flomd.refuseRollout" (dict "root" $ "replicas" (int $old.spec.replicas)) -}}
-    {{- end -}}
-  {{- end -}}
-  {{- if and $ofRelease (not $updated) -}}
+  {{- $isSameObject := and (eq $kind "StatefulSet") (eq $old.metadata.name $name) -}}
+  {{- $isUpdated := and $isSameObject (eq (empty $old.spec.volumeClaimTemplates) (not $persistent)) -}}
+  {{- if and (include "flomd.isServerOfRelease" (list $ $old)) (not $isUpdated) -}}
     {{- $command := printf "kubectl -n %s delete %s %s --cascade=foreground" $.Release.Namespace (lower $kind) $old.metadata.name -}}
-    {{- if and (eq $kind "StatefulSet") (eq $old.metadata.name $name) $persistent -}}
-      {{- fail (printf "the StatefulSet %s of this release keeps its locks in memory, and Kubernetes cannot add the volume that these values define. Keep it in memory with --set cluster.enabled=false, or delete it first, which releases all of its clients' locks: %s (see src/docs/upgrading.md#a-release-without-a-volume)" $name $command) -}}
+    {{- if and $isSameObject $persistent -}}
+      {{- fail (printf "the StatefulSet %s of this release keeps its locks in memory, and Kubernetes cannot add the volume that these values define. Any upgrade of this server %s. Then keep it in memory with --set cluster.enabled=false, or delete it and upgrade again: %s (see src/docs/upgrading.md#a-release-without-a-volume)" $name $loss $command) -}}
     {{- end -}}
-    {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. Delete it first, which releases all of its clients' locks: %s" $kind $old.metadata.name $name $command) -}}
+    {{- fail (printf "the %s %s of this release already exists and cannot be updated to the StatefulSet %s that these values define. Both would grant the same locks. Replacing it %s. Then delete it and upgrade again: %s" $kind $old.metadata.name $name $loss $command) -}}
   {{- end -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* "true" if a workload runs the server of this release. Takes (list $ WORKLOAD). */}}
+{{- define "flomd.isServerOfRelease" -}}
+{{- $labels := (last .).metadata.labels | default dict -}}
+{{- $ := first . -}}
+{{- if and
+    (eq (get $labels "app.kubernetes.io/instance") $.Release.Name)
+    (eq (get $labels "app.kubernetes.io/component") "server")
+    (regexMatch (printf "^%s-[0-9]" $.Chart.Name) (get $labels "helm.sh/chart")) -}}true{{- end -}}
 {{- end -}}
 
 {{/*

@@ -191,8 +191,9 @@ install "memory-$earlier_commit" "$earlier"
 # kubectl applies the ConfigMap even though it cannot change the StatefulSet, so the old server must be able to restart
 # with the new settings. They lack only shutdown-from, whose default in that release is the loopback addresses too.
 before=$(settings | grep -vx ' *shutdown-from: 127.0.0.1,::1'; field statefulset/flomd .spec)
-refused 'keeps its locks in memory' upgrade
-refused 'keeps its locks in memory' upgrade --reset-then-reuse-values
+refused 'must state a choice' upgrade --reset-then-reuse-values
+refused 'keeps its locks in memory' upgrade --set networkPolicy.enabled=false
+refused 'keeps its locks in memory' upgrade --reset-then-reuse-values --set networkPolicy.enabled=lockPort
 refused "the earlier chart's default" upgrade --reuse-values
 render=(helm template flomd helm/flomd --no-hooks --set tokens.existingSecret=flomd-tokens)
 refused networkPolicy.enabled=lockPort "${render[@]}"

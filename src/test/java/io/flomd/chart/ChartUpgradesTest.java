@@ -63,8 +63,24 @@ class ChartUpgradesTest {
     void namesBothChoicesWhenReleaseHasNoVolume(String values) {
         assertThatThrownBy(() -> Chart.renderValues(withOld("StatefulSet", "flomd", RELEASE_LABELS, "", values)))
                 .hasMessageContaining("keeps its locks in memory")
+                .hasMessageContaining("discards all locks and the records of scheduled jobs")
+                .hasMessageContaining("suspend their callers until the next period")
                 .hasMessageContaining("--set cluster.enabled=false")
                 .hasMessageContaining("kubectl -n locking delete statefulset flomd --cascade=foreground");
+    }
+
+    /** An operator who has deleted the server must not meet another refusal while the service is down. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {}                     | Service: {flomd: {kind: Service}}                       | must state a choice
+            {}                     | Secret: {flomd-tokens: {metadata: {name: flomd-tokens}}} | lacks the label
+            extraObjects: [{a: b}] | Pod: {}                                                 | Kubernetes object
+            """)
+    void asksForDeletionOnlyAfterAllOtherRefusals(String values, String existing, String refusal) {
+        String both = withOld("StatefulSet", "flomd", RELEASE_LABELS, "", values) + "  " + existing;
+        assertThatThrownBy(() -> Chart.renderValues(both))
+                .hasMessageContaining(refusal)
+                .hasMessageNotContaining("--cascade=foreground");
     }
 
     /** With {@code --reuse-values}, the chart gets the defaults of the installed chart in place of its own. */
@@ -178,7 +194,7 @@ class ChartUpgradesTest {
 
     /** Extends the values so that the chart's {@code lookup} finds this object from a previous release. */
     private static String withOld(String kind, String name, String labels, String spec, String values) {
-        String old = "global: {%s: {'': {items: [{metadata: {name: %s, labels: %s}, spec: {%s}}]}}}"
+        String old = "global:\n  %s: {'': {items: [{metadata: {name: %s, labels: %s}, spec: {%s}}]}}"
                 .formatted(kind, name, labels, spec == null ? "" : spec);
         return (values.equals("{}") ? "" : values + "\n") + old + "\n";
     }
