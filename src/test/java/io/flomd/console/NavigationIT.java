@@ -21,6 +21,7 @@ class NavigationIT extends ConsoleFixture {
     void backAndReloadReturnToTheSamePlaceInALongList() {
         service().holdMany(700);
         Page page = openAsOperator("#/resources?contains=item");
+        assertThat(page.locator("header.page")).containsText("700 found");
         assertThat(row(page, "item000000")).isVisible();
         // This row is on the second page that the list loads.
         page.waitForFunction("() => { scrollTo(0, 600 * 54); return scrollY === 600 * 54; }");
@@ -29,7 +30,7 @@ class NavigationIT extends ConsoleFixture {
         assertThat(page.locator("h1")).hasText("item000605");
         page.goBack();
         assertThat(seen).isInViewport();
-        page.waitForFunction("history.state.top === scrollY");
+        page.waitForFunction("() => history.state.top === scrollY");
         page.reload();
         assertThat(seen).isInViewport();
     }

@@ -64,7 +64,9 @@ class OutageIT extends ConsoleFixture {
     @Test
     void keepsScrollPositionWhenRequestFails() {
         service().holdMany(1000);
-        Page page = openAsOperator("#/resources");
+        Page page = openAsOperator("#/resources?contains=item");
+        // A busy server answers with a part of the list at first, and the page is then too short to scroll that far.
+        assertThat(page.locator("header.page")).containsText("1,000 found");
         assertThat(row(page, "item000000")).isVisible();
         page.evaluate("scrollTo(0, 18000)");
         Locator seen = row(page, "item000335");
@@ -78,12 +80,14 @@ class OutageIT extends ConsoleFixture {
     void removesReleasedLocksFromList() {
         LockSession holder = service().holdMany(6000);
         Page page = openAsOperator("#/resources?contains=item");
-        Locator last = row(page, "item005999");
-        for (int turn = 0; turn < 100 && last.count() == 0; turn++) {
-            page.evaluate("scrollTo(0, document.body.scrollHeight)");
-            page.waitForTimeout(50);
-        }
-        assertThat(last).isVisible();
+        assertThat(page.locator("header.page")).containsText("6,000 found");
+        page.waitForFunction("""
+                () => {
+                  scrollTo(0, document.body.scrollHeight);
+                  return document.querySelector('tr[aria-rowindex="6001"]');
+                }
+                """);
+        assertThat(row(page, "item005999")).isVisible();
         holder.close();
         assertThat(page.locator("tr[aria-rowindex]"))
                 .hasCount(0, new LocatorAssertions.HasCountOptions().setTimeout(40_000));

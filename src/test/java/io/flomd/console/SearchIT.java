@@ -71,8 +71,9 @@ class SearchIT extends ConsoleFixture {
         assertThat(names(page)).hasCount(all.length);
         assertThat((List<?>) names(page).evaluateAll(CUT)).isEmpty();
         assertThat(names(page)).hasText(all);
-        page.waitForFunction(
-                "new Set([...document.querySelectorAll('tr[aria-rowindex]')].map(row => row.offsetHeight)).size === 1");
+        page.waitForFunction("""
+                () => new Set([...document.querySelectorAll('tr[aria-rowindex]')].map(row => row.offsetHeight)).size === 1
+                """);
     }
 
     @Test
