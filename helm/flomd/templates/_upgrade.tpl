@@ -1,15 +1,16 @@
+{{/* Tools that only render templates, such as Argo CD, skip every check in this file that looks up an object. */}}
+
 {{/*
 Rejects an update of a persistent server that Kubernetes cannot perform, that would never finish, or that would cost a
 cluster its quorum.
-Tools that only render templates, such as Argo CD, skip these checks.
 Argument: (dict "root" $ "checksum" CHECKSUM), where the checksum covers everything that triggers a rollout.
 */}}
 {{- define "flomd.refuseUpgrade" -}}
 {{- $checksum := .checksum -}}
 {{- $ := .root -}}
 {{- range $old := (lookup "apps/v1" "StatefulSet" $.Release.Namespace "").items -}}
-{{- $isUpdated := and (eq $old.metadata.name (include "flomd.fullname" $)) (include "flomd.isServerOfRelease" (list $ $old)) -}}
-{{- if and $isUpdated $old.spec.volumeClaimTemplates (include "flomd.persistent" $) -}}
+{{- $isOwnServer := and (eq $old.metadata.name (include "flomd.fullname" $)) (include "flomd.isServerOfRelease" (list $ $old)) -}}
+{{- if and $isOwnServer $old.spec.volumeClaimTemplates (include "flomd.persistent" $) -}}
   {{- $replicas := int $old.spec.replicas -}}
   {{- if and (gt $replicas 1) (not $.Values.cluster.enabled) -}}
     {{- fail (printf "this release is a cluster of %d nodes, but these values define a single server. Pass the release's values again, or use --reset-then-reuse-values" $replicas) -}}
