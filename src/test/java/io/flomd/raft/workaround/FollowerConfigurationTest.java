@@ -1,5 +1,6 @@
 package io.flomd.raft.workaround;
 
+import static io.flomd.raft.workaround.PlainRatis.await;
 import static io.flomd.raft.workaround.PlainRatis.fixed;
 import static io.flomd.raft.workaround.PlainRatis.member;
 import static io.flomd.raft.workaround.PlainRatis.resultOf;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests {@link FollowerConfiguration}, and fails when Ratis no longer needs it. Each test begins with a follower in
- * term 2 that has committed its first configuration and stored a second one.
+ * term 2 that has applied its first configuration and stored a second one.
  */
 @MostlyWaits
 class FollowerConfigurationTest {
@@ -50,6 +51,9 @@ class FollowerConfigurationTest {
                 .addAllEntries(List.of(first, repeated, latest))
                 .setLeaderCommit(0)
                 .build()));
+        // Ratis stores the configuration on another thread, through the same temporary file that a snapshot uses.
+        await("the first configuration to be applied")
+                .until(() -> follower.division.getInfo().getLastAppliedIndex() == first.getIndex());
         assertThat(configurationIndex()).isEqualTo(latest.getIndex());
     }
 
