@@ -162,7 +162,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 .setConfigurationEntry(configuration)
                 .build();
         try {
-            DurableMetadata.storeApplied(Objects.requireNonNull(storage), entry);
+            DurableMetadata.of(Objects.requireNonNull(storage)).storeApplied(entry);
         } catch (IOException e) {
             onWriteFailed(e);
         }

@@ -29,6 +29,8 @@ public class RecordingStateMachine implements ReplicatedStateMachine {
     volatile long clockErrorMicros;
     /** Runs when this node becomes the leader. */
     volatile Runnable onLeading = () -> {};
+    /** Runs before this node applies an entry. */
+    volatile Runnable beforeEntry = () -> {};
 
     /** The most recent clock time that the other members have confirmed, in microseconds; 0 if there is none. */
     volatile long confirmedMicros;
@@ -55,6 +57,7 @@ public class RecordingStateMachine implements ReplicatedStateMachine {
 
     @Override
     public synchronized void apply(long term, long index, byte[] entry) {
+        beforeEntry.run();
         if (index <= lastIndex) {
             throw new IllegalStateException(index + " after " + lastIndex);
         }

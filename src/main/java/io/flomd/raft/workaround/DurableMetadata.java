@@ -10,6 +10,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the term, the vote and the configuration so that a failed write loses none of them. Ratis 3.3.1 writes a
@@ -17,12 +18,18 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
  * candidate holds no more elections, and a lost configuration is only logged. Thread-safe.
  */
 public final class DurableMetadata implements RaftStorageMetadataFile {
+    private record Received(LogEntryProto configuration, long snapshotIndex) {}
+
     private final MetadataFile file;
+    private final ConfigurationFile configurationFile;
     private final Consumer<IOException> onFailure;
     private volatile RaftStorageMetadata stored;
+    /** What came with the latest snapshot. Guarded by {@link #configurationFile}. */
+    private @Nullable Received received;
 
     private DurableMetadata(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
         this.file = MetadataFile.in(folder(storage));
+        this.configurationFile = ConfigurationFile.in(folder(storage));
         this.onFailure = onFailure;
         this.stored = storage.getMetadataFile().getMetadata();
     }
@@ -42,21 +49,32 @@ public final class DurableMetadata implements RaftStorageMetadataFile {
         return RatisFields.read(RatisFields.of(owner.getClass().getName(), name), owner);
     }
 
-    /** Stores a configuration that Ratis has applied, unless the disk already has that one or a later one. */
-    public static void storeApplied(RaftStorage storage, LogEntryProto configuration) throws IOException {
-        ConfigurationFile file = ConfigurationFile.in(folder(storage));
-        synchronized (storage) {
-            LogEntryProto found = file.read();
-            if (found == null || found.getIndex() < configuration.getIndex()) {
-                file.write(configuration);
+    /** Returns the instance that is {@linkplain #install installed} in this storage. */
+    public static DurableMetadata of(RaftStorage storage) {
+        return (DurableMetadata) storage.getMetadataFile();
+    }
+
+    /**
+     * Stores a configuration that Ratis has applied, unless the disk already has that one or a later one. If a received
+     * snapshot covers the entry, Ratis has just overwritten the snapshot's configuration, which is stored again.
+     */
+    public void storeApplied(LogEntryProto applied) throws IOException {
+        synchronized (configurationFile) {
+            LogEntryProto latest = received != null && applied.getIndex() <= received.snapshotIndex()
+                    ? received.configuration()
+                    : applied;
+            LogEntryProto found = configurationFile.read();
+            if (found == null || found.getIndex() < latest.getIndex()) {
+                configurationFile.write(latest);
             }
         }
     }
 
-    /** Stores the configuration that the leader has sent with a snapshot. */
-    static void storeReceived(RaftStorage storage, LogEntryProto configuration) throws IOException {
-        synchronized (storage) {
-            ConfigurationFile.in(folder(storage)).write(configuration);
+    /** Stores the configuration that the leader has sent with a snapshot of the entries up to {@code snapshotIndex}. */
+    void storeReceived(LogEntryProto configuration, long snapshotIndex) throws IOException {
+        synchronized (configurationFile) {
+            configurationFile.write(configuration);
+            received = new Received(configuration, snapshotIndex);
         }
     }
 

@@ -96,14 +96,14 @@ record FollowerConfiguration(RaftServer server) {
         RaftServer.Division follower = division(request.getServerRequest());
         boolean isFromFormerLeader =
                 request.getLeaderTerm() < follower.getInfo().getCurrentTerm();
-        boolean isOvertaken = follower.getRaftLog().getLastCommittedIndex()
-                        >= request.getSnapshotChunk().getTermIndex().getIndex()
+        long snapshotIndex = request.getSnapshotChunk().getTermIndex().getIndex();
+        boolean isOvertaken = follower.getRaftLog().getLastCommittedIndex() >= snapshotIndex
                 && follower.getRaftConf().getLogEntryIndex()
                         > request.getLastRaftConfigurationLogEntryProto().getIndex();
         boolean adopts = request.hasLastRaftConfigurationLogEntryProto() && !isFromFormerLeader && !isOvertaken;
         LogEntryProto configuration = request.getLastRaftConfigurationLogEntryProto();
         if (adopts) {
-            DurableMetadata.storeReceived(follower.getRaftStorage(), configuration);
+            DurableMetadata.of(follower.getRaftStorage()).storeReceived(configuration, snapshotIndex);
         }
         InstallSnapshotReplyProto reply = install(
                 follower,

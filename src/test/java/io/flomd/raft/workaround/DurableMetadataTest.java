@@ -4,13 +4,17 @@ import static io.flomd.raft.workaround.PlainRatis.fixed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.flomd.raft.storage.ConfigurationFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.SizeInBytes;
@@ -49,6 +53,34 @@ class DurableMetadataTest {
         try (RaftStorage unpatched = open()) {
             assertThat(unpatched.getMetadataFile().getMetadata()).isEqualTo(vote);
         }
+    }
+
+    /** The leader sends its current configuration, which may be uncommitted, so a later leader can replace it. */
+    @Test
+    void prefersReceivedConfigurationOnlyToEntriesThatItsSnapshotCovers() throws IOException {
+        ConfigurationFile file = ConfigurationFile.in(folder.resolve("current"));
+        try (RaftStorage storage = open()) {
+            DurableMetadata.install(storage, failure -> {});
+            DurableMetadata.of(storage).storeReceived(configuration(20), 10);
+
+            apply(storage, configuration(10));
+            assertThat(file.read()).isEqualTo(configuration(20));
+
+            apply(storage, configuration(11));
+            assertThat(file.read()).isEqualTo(configuration(11));
+        }
+    }
+
+    private static void apply(RaftStorage storage, LogEntryProto configuration) throws IOException {
+        ((RaftStorageImpl) storage).writeRaftConfiguration(configuration);
+        DurableMetadata.of(storage).storeApplied(configuration);
+    }
+
+    private static LogEntryProto configuration(long index) {
+        return LogEntryProto.newBuilder()
+                .setIndex(index)
+                .setConfigurationEntry(RaftConfigurationProto.getDefaultInstance())
+                .build();
     }
 
     private RaftStorage open() throws IOException {
