@@ -161,11 +161,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 .setIndex(index)
                 .setConfigurationEntry(configuration)
                 .build();
-        try {
-            DurableMetadata.of(Objects.requireNonNull(storage)).storeApplied(entry);
-        } catch (IOException e) {
-            onWriteFailed(e);
-        }
+        DurableMetadata.of(Objects.requireNonNull(storage)).storeApplied(entry);
     }
 
     private void onWriteFailed(IOException cause) {

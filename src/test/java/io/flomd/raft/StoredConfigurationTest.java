@@ -7,6 +7,7 @@ import io.flomd.raft.storage.LogFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests which configuration a real follower stores, because it takes its voters from there at its next start. */
 @Tag("slow")
 class StoredConfigurationTest {
+    private static final String VOTE = "RaftServerImpl.requestVote";
     private static final String APPEND = "RaftServerImpl.appendEntries";
     /** The code injection point at which the configuration of a snapshot is stored, but its content is not. */
     private static final String INSTALL = "RaftServerImpl.installSnapshot";
@@ -32,6 +34,7 @@ class StoredConfigurationTest {
 
     @AfterEach
     void removeInjectedCode() {
+        CodeInjectionForTesting.remove(VOTE);
         CodeInjectionForTesting.remove(APPEND);
         CodeInjectionForTesting.remove(INSTALL);
     }
@@ -39,6 +42,7 @@ class StoredConfigurationTest {
     @Test
     void keepsConfigurationOfSnapshotWhenFollowerIsStillApplyingEarlierOne() throws Exception {
         try (TestNodes nodes = new TestNodes(root, 3, null).startAll()) {
+            refuseVotesForSlowNode(nodes);
             nodes.lead("n1");
             nodes.commit("first");
             nodes.awaitAll("first");
@@ -52,10 +56,11 @@ class StoredConfigurationTest {
                 nodes.await("the commit", () -> nodes.log(SLOW).status().committedIndex() >= committed);
                 refuseEntriesUntilSnapshotArrives(nodes);
                 nodes.lead("n1");
-                for (int i = 0; i < 1_000 && !received.isDone(); i++) {
-                    nodes.commit("x".repeat(20_000) + i);
-                }
-                assertThat(received).as("the configuration of a snapshot").isDone();
+                AtomicInteger entries = new AtomicInteger();
+                nodes.await("a snapshot", () -> {
+                    nodes.commit("x".repeat(20_000) + entries.incrementAndGet());
+                    return received.isDone();
+                });
             } finally {
                 received.cancel(false);
             }
@@ -63,9 +68,20 @@ class StoredConfigurationTest {
             nodes.await("the last entry", () -> nodes.journal(SLOW).entries().contains("last"));
 
             assertThat(nodes.journal(SLOW).restored).isPositive();
-            assertThat(stored(nodes).getIndex())
-                    .isGreaterThanOrEqualTo(received.join().getIndex());
+            nodes.await(
+                    "the configuration of the snapshot to be stored",
+                    () -> stored(nodes).getIndex() >= received.join().getIndex());
         }
+    }
+
+    /** A leader that applies no entries would never become ready. */
+    private static void refuseVotesForSlowNode(TestNodes nodes) {
+        CodeInjectionForTesting.put(VOTE, (voter, candidate, arguments) -> {
+            if (candidate.toString().equals(nodes.id(SLOW))) {
+                throw new IllegalStateException("The test lets no node vote for this one.");
+            }
+            return true;
+        });
     }
 
     /** When the snapshot arrives, the slow node applies its remaining entries before the installation continues. */

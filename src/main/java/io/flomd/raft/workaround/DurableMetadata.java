@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * candidate holds no more elections, and a lost configuration is only logged. Thread-safe.
  */
 public final class DurableMetadata implements RaftStorageMetadataFile {
-    private record Received(LogEntryProto configuration, long snapshotIndex) {}
+    private record Installed(LogEntryProto configuration, long snapshotIndex) {}
 
     private final MetadataFile file;
     private final ConfigurationFile configurationFile;
     private final Consumer<IOException> onFailure;
     private volatile RaftStorageMetadata stored;
-    /** What came with the latest snapshot. Guarded by {@link #configurationFile}. */
-    private @Nullable Received received;
+    /** What came with the last installed snapshot. Guarded by {@link #configurationFile}. */
+    private @Nullable Installed installed;
 
     private DurableMetadata(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
         this.file = MetadataFile.in(folder(storage));
@@ -55,26 +55,44 @@ public final class DurableMetadata implements RaftStorageMetadataFile {
     }
 
     /**
-     * Stores a configuration that Ratis has applied, unless the disk already has that one or a later one. If a received
-     * snapshot covers the entry, Ratis has just overwritten the snapshot's configuration, which is stored again.
+     * Stores a configuration that Ratis has applied, unless the disk already has that one or a later one. If an
+     * installed snapshot covers the entry, Ratis has just overwritten the snapshot's configuration, which is restored.
      */
-    public void storeApplied(LogEntryProto applied) throws IOException {
+    public void storeApplied(LogEntryProto applied) {
         synchronized (configurationFile) {
-            LogEntryProto latest = received != null && applied.getIndex() <= received.snapshotIndex()
-                    ? received.configuration()
-                    : applied;
-            LogEntryProto found = configurationFile.read();
-            if (found == null || found.getIndex() < latest.getIndex()) {
-                configurationFile.write(latest);
-            }
+            storeIfLater(
+                    installed != null && applied.getIndex() <= installed.snapshotIndex()
+                            ? installed.configuration()
+                            : applied);
         }
     }
 
-    /** Stores the configuration that the leader has sent with a snapshot of the entries up to {@code snapshotIndex}. */
-    void storeReceived(LogEntryProto configuration, long snapshotIndex) throws IOException {
+    /** Stores the configuration that the leader has sent with a snapshot, before that snapshot replaces the log. */
+    void storeReceived(LogEntryProto configuration) throws IOException {
         synchronized (configurationFile) {
             configurationFile.write(configuration);
-            received = new Received(configuration, snapshotIndex);
+        }
+    }
+
+    /**
+     * Keeps the configuration of an installed snapshot on the disk. Ratis stores each configuration that it applies,
+     * and may be applying earlier entries during the installation and just after it.
+     */
+    void storeInstalled(LogEntryProto configuration, long snapshotIndex) {
+        synchronized (configurationFile) {
+            installed = new Installed(configuration, snapshotIndex);
+            storeIfLater(configuration);
+        }
+    }
+
+    private void storeIfLater(LogEntryProto configuration) {
+        try {
+            LogEntryProto found = configurationFile.read();
+            if (found == null || found.getIndex() < configuration.getIndex()) {
+                configurationFile.write(configuration);
+            }
+        } catch (IOException e) {
+            onFailure.accept(e);
         }
     }
 

@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -90,9 +91,10 @@ record FollowerConfiguration(RaftServer server) {
 
     /**
      * Passes a snapshot chunk to Ratis, and adopts the configuration in the request unless it is outdated. Ratis would
-     * store the configuration after the snapshot and ignore a failure, although the log no longer has its entry.
+     * store the configuration after the snapshot and ignore a failure, although the log no longer has its entry. Chunks
+     * take turns, so that a former leader cannot overwrite the configuration of its successor's snapshot.
      */
-    InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+    synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         RaftServer.Division follower = division(request.getServerRequest());
         boolean isFromFormerLeader =
                 request.getLeaderTerm() < follower.getInfo().getCurrentTerm();
@@ -103,14 +105,18 @@ record FollowerConfiguration(RaftServer server) {
         boolean adopts = request.hasLastRaftConfigurationLogEntryProto() && !isFromFormerLeader && !isOvertaken;
         LogEntryProto configuration = request.getLastRaftConfigurationLogEntryProto();
         if (adopts) {
-            DurableMetadata.of(follower.getRaftStorage()).storeReceived(configuration, snapshotIndex);
+            DurableMetadata.of(follower.getRaftStorage()).storeReceived(configuration);
         }
         InstallSnapshotReplyProto reply = install(
                 follower,
                 request.toBuilder().clearLastRaftConfigurationLogEntryProto().build());
-        if (adopts) {
+        // A new leader may have called since the term was compared.
+        if (adopts && reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
             callState(follower, "truncate", long.class, configuration.getIndex());
             adopt(follower, configuration);
+            if (request.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+                DurableMetadata.of(follower.getRaftStorage()).storeInstalled(configuration, snapshotIndex);
+            }
         }
         return reply;
     }

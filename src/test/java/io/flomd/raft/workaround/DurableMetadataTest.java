@@ -57,11 +57,17 @@ class DurableMetadataTest {
 
     /** The leader sends its current configuration, which may be uncommitted, so a later leader can replace it. */
     @Test
-    void prefersReceivedConfigurationOnlyToEntriesThatItsSnapshotCovers() throws IOException {
+    void prefersConfigurationOfInstalledSnapshotOnlyToEntriesThatItCovers() throws IOException {
         ConfigurationFile file = ConfigurationFile.in(folder.resolve("current"));
         try (RaftStorage storage = open()) {
             DurableMetadata.install(storage, failure -> {});
-            DurableMetadata.of(storage).storeReceived(configuration(20), 10);
+            DurableMetadata.of(storage).storeReceived(configuration(20));
+
+            apply(storage, configuration(9));
+            assertThat(file.read()).as("before the installation").isEqualTo(configuration(9));
+
+            DurableMetadata.of(storage).storeInstalled(configuration(20), 10);
+            assertThat(file.read()).isEqualTo(configuration(20));
 
             apply(storage, configuration(10));
             assertThat(file.read()).isEqualTo(configuration(20));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.flomd.testing.MostlyWaits;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -118,6 +119,27 @@ class FollowerConfigurationTest {
         patched().installSnapshot(oldSnapshot(term));
 
         assertThat(configurationIndex()).isEqualTo(latest.getIndex());
+    }
+
+    @Test
+    void ignoresConfigurationOfSnapshotWhoseLeaderIsReplacedDuringRequest() throws IOException {
+        DurableMetadata.install(follower.division.getRaftStorage(), failure -> {});
+        RaftServer overtaken = (RaftServer) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {RaftServer.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("installSnapshot")) {
+                        resultOf(patched().appendEntriesAsync(replacement()));
+                    }
+                    return method.invoke(follower.server, arguments);
+                });
+
+        SequentialAppends.of(overtaken)
+                .installSnapshot(oldSnapshot(TERM).toBuilder()
+                        .setLastRaftConfigurationLogEntryProto(latest)
+                        .build());
+
+        assertThat(follower.division.getRaftConf().getCurrentPeers())
+                .extracting(peer -> peer.getId().toString())
+                .containsExactlyInAnyOrder("n1", "n2", "n6");
     }
 
     private RaftServer patched() {
