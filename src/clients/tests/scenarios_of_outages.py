@@ -11,7 +11,8 @@ from proxy import Delay, Forward, drop_request
 from service import TIMEOUT, eventually
 from stage import DRIVERS, PROGRAMS, PYTHON, Program, Stage, scenario
 
-OPTION = re.compile("max_outage_waiters|maxOutageWaiters")
+OPTION = re.compile(r"\((max_outage_waiters|maxOutageWaiters) is \d+\)")
+ADVICE = re.compile(r"\d+ calls were waiting, .* with (max_outage_waiters|maxOutageWaiters)")
 # Longer than a failure counts as recent.
 BREAK = 1.2
 
@@ -25,9 +26,9 @@ def failure(program: Program) -> str:
     return str(program.expect("error", type="UnavailableError")["message"])
 
 
-def surplus_among(program: Program, count: int) -> int:
+def surplus_among(program: Program, count: int, **options: object) -> int:
     """Make calls that all fail, and return how many of them the limit has rejected."""
-    program.send("call", count=count, waitMs=0)
+    program.send("call", count=count, waitMs=0, **options)
     return sum(bool(OPTION.search(failure(program))) for _ in range(count))
 
 
@@ -49,6 +50,31 @@ def expect_limit(stage: Stage, url: str, cause: str) -> None:
 def all_calls_wait_in_an_old_outage_by_default(stage: Stage) -> None:
     program = callers(stage, stage.dead_url(), timeoutMs=3000)
     assert [surplus_among(program, 8) for _ in range(3)] == [0, 0, 0]
+
+
+@scenario(*DRIVERS)
+def a_call_that_fails_among_many_waiting_ones_names_the_missing_limit(stage: Stage) -> None:
+    unlimited = callers(stage, stage.dead_url(), timeoutMs=3000)
+    limited = callers(stage, stage.dead_url(), timeoutMs=3000, maxOutageWaiters=10)
+    surplus_among(unlimited, 3)
+    surplus_among(limited, 8)
+    assert not ADVICE.search("".join(unlimited.output + limited.output))
+    surplus_among(unlimited, 8)
+    assert ADVICE.search("".join(unlimited.output))
+
+
+@scenario("python")
+def three_requests_of_a_wsgi_server_wait_in_an_old_outage_by_default(stage: Stage) -> None:
+    program = callers(stage, stage.dead_url(), timeoutMs=3000)
+    assert [surplus_among(program, count, wsgi=True) for count in (5, 3, 4)] == [0, 0, 1]
+    assert not ADVICE.search("".join(program.output))
+    assert surplus_among(program, 8) == 0, "the other threads of the process are not limited"
+
+
+@scenario("python")
+def a_stated_limit_replaces_that_of_wsgi_requests(stage: Stage) -> None:
+    program = callers(stage, stage.dead_url(), timeoutMs=3000, maxOutageWaiters=5)
+    assert [surplus_among(program, count, wsgi=True) for count in (7, 5, 6)] == [0, 0, 1]
 
 
 @scenario(*DRIVERS)

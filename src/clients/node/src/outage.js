@@ -14,6 +14,8 @@ const { Deadline, clocks } = require('./time.js');
 
 // A call is short if it searches for a server for at most this time.
 const MAX_SHORT_WAIT_MS = 30_000;
+// More waiting calls than this can use up the database connections of a web application.
+const WEB_WAITERS = 3;
 const JUST_FAILED_MS = 1000;
 // An outage is forgotten after this time without a failure, because the server may have been back in between.
 const MEMORY_MS = 35_000;
@@ -83,6 +85,17 @@ class Outage {
   /** @param {object} call */
   leave(call) {
     this.#calls.delete(call);
+  }
+
+  /**
+   * Returns what to add to the error of a call that has waited in vain, if no limit has kept such calls few.
+   *
+   * @param {object} call
+   */
+  advice(call) {
+    const waiting = this.#calls.size;
+    if (!this.#calls.has(call) || waiting <= WEB_WAITERS || this.#maxWaiters !== Infinity) return '';
+    return `; ${waiting} calls were waiting, and a web application should limit them with maxOutageWaiters`;
   }
 
   /** @param {Failure} failure */

@@ -254,7 +254,7 @@ class Request extends Claim {
     const searchMs = this.#hasReachedServer ? Infinity : this.#searchEnd.remainingMs;
     const patienceMs = this.terms.jobWait?.patienceMs ?? Math.min(this.#waitEnd.remainingMs, searchMs);
     const remainingMs = Math.max(this.#retryEnd.remainingMs, patienceMs);
-    if (remainingMs <= 0) throw new UnavailableError(failure.message, failure);
+    if (remainingMs <= 0) throw new UnavailableError(failure.message + this.#outage.advice(this), failure);
     if (failure instanceof UnavailableError && this.#quietEnd?.passed) this.#warn(failure, remainingMs);
     return backoffMs(this.#failures++);
   }

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import io
 import json
 import pickle
 import sys
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from wsgiref.handlers import SimpleHandler
 
 import flomd
 from flomd import _support
@@ -40,6 +42,17 @@ def call(lock: flomd.Lock) -> None:
         pass
 
 
+def serve(lock: flomd.Lock) -> None:
+    """Make the call in a request of the standard library's WSGI server."""
+
+    def application(_environ: object, start_response: Callable[..., object]) -> list[bytes]:
+        start_response("200 OK", [])
+        call(lock)
+        return []
+
+    SimpleHandler(io.BytesIO(), io.BytesIO(), sys.stderr, {"SERVER_PROTOCOL": "HTTP/1.1"}).run(application)
+
+
 async def call_async(lock: flomd.Lock) -> None:
     with reporting():
         async with lock:
@@ -61,7 +74,7 @@ for command in map(json.loads, sys.stdin):
             if kind == "asyncio":
                 tasks.append(asyncio.run_coroutine_threadsafe(call_async(shared), loop))
             else:
-                threading.Thread(target=call, args=(shared,), daemon=True).start()
+                threading.Thread(target=serve if command.get("wsgi") else call, args=(shared,), daemon=True).start()
     elif command["command"] == "cancel":
         for task in tasks:
             task.cancel()

@@ -7,8 +7,8 @@ from collections.abc import Callable
 
 import flomd
 
-locks = flomd.Client(max_outage_waiters=3)
-default_locks = flomd.Client()
+locks = flomd.Client()
+queue_locks = flomd.Client()
 consumed: list[str] = []
 messages = itertools.count()
 failed: list[flomd.FlomdError] = []
@@ -17,7 +17,7 @@ failed: list[flomd.FlomdError] = []
 def subscribe() -> None:
     for number in messages:
         try:
-            with default_locks.lock(f"/python/queue/{number}", wait=10):
+            with queue_locks.lock(f"/python/queue/{number}", wait=10):
                 time.sleep(0.25)
         except flomd.FlomdError as error:
             failed.append(error)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import sys
 import threading
 from typing import Any, NamedTuple
 
@@ -11,6 +12,8 @@ from ._support import Deadline, monotonic
 
 # A call is short if it searches for a server for at most this time.
 MAX_SHORT_WAIT = 30.0
+# The limit for the threads of a WSGI server, unless the application states one for all threads.
+WEB_WAITERS = 3
 JUST_FAILED_TIME = 1.0
 # An outage is forgotten after this time without a failure, because the server may have been back in between.
 MEMORY_TIME = 35.0
@@ -31,7 +34,8 @@ class Outage:
 
     def __init__(self, max_waiters: int | None = None) -> None:
         self.failure: Failure | None = None
-        self._max_waiters = math.inf if max_waiters is None else max_waiters
+        self._is_stated = max_waiters is not None
+        self._max_waiters = WEB_WAITERS if max_waiters is None else max_waiters
         self._calls: set[object] = set()
         self._answered = -math.inf
         self._is_retrying = self._has_warned = False
@@ -69,7 +73,8 @@ class Outage:
                 # An attempt at a silent host takes seconds, so a failure stays valid while calls retry without a break.
                 if not self._calls and now - last.time > JUST_FAILED_TIME:
                     self._is_retrying = False
-                is_surplus = now - last.outage_began > wait and len(self._calls) >= self._max_waiters
+                is_full = now - last.outage_began > wait and len(self._calls) >= self._max_waiters
+                is_surplus = is_full and self._limits_caller()
                 if is_surplus and self._is_retrying:
                     raise self.rejection(last)
             self._calls.add(call)
@@ -77,6 +82,17 @@ class Outage:
 
     def leave(self, call: object) -> None:
         self._calls.discard(call)
+
+    def _limits_caller(self) -> bool:
+        """Other threads are exempt by default, because a queue consumer would fail one message after another."""
+        return self._is_stated or _serves_web_request()
+
+    def advice(self, call: object) -> str:
+        """Return what to add to the error of a call that has waited in vain, if no limit has kept such calls few."""
+        waiting = len(self._calls)
+        if call not in self._calls or waiting <= WEB_WAITERS or self._limits_caller():
+            return ""
+        return f"; {waiting} calls were waiting, and a web application should limit them with max_outage_waiters"
 
     def rejection(self, failure: Failure) -> UnavailableError:
         return UnavailableError(
@@ -92,6 +108,16 @@ class Outage:
                 return False
             has_warned, self._has_warned = self._has_warned, True
             return not has_warned
+
+
+def _serves_web_request() -> bool:
+    """Whether a WSGI application is among the callers. PEP 3333 gives its second parameter this name."""
+    frame = sys._getframe()
+    while frame.f_back:
+        frame = frame.f_back
+        if "start_response" in frame.f_code.co_varnames[: frame.f_code.co_argcount]:
+            return True
+    return False
 
 
 def require_limit(max_waiters: int | None) -> None:

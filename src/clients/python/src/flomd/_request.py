@@ -235,7 +235,7 @@ class Request(Claim):
         remaining = max(self._retry_end.remaining(), self._patience())
         if remaining <= 0:
             self.abandon()
-            raise UnavailableError(str(failure), failure._problem) from None
+            raise UnavailableError(f"{failure}{self._outage.advice(self)}", failure._problem) from None
         if isinstance(failure, UnavailableError) and self._quiet_end.passed():
             self._warn(failure, remaining)
         return next(self._backoff)

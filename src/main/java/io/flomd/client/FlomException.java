@@ -28,8 +28,10 @@ public class FlomException extends RuntimeException {
 
     /**
      * Returns a copy to throw in another thread, so that each caller has its own stack trace and suppressed exceptions.
+     *
+     * @param addition is appended to the message
      */
-    FlomException copy() {
-        return FailureKind.of(this).mark(new FlomException(code, String.valueOf(getMessage()), getCause()));
+    FlomException copy(String addition) {
+        return FailureKind.of(this).mark(new FlomException(code, getMessage() + addition, getCause()));
     }
 }

@@ -88,7 +88,7 @@ public final class Internals {
     }
 
     public static FlomException copy(FlomException failure) {
-        return failure.copy();
+        return failure.copy("");
     }
 
     public static Refusals.Scope scope(LockNotAcquiredException refusal) {

@@ -137,7 +137,8 @@ final class RequestRouter {
             return acquireAdmitted(request, admitted);
         } catch (FlomException e) {
             failure = e;
-            throw e;
+            String advice = limit.advice(request, call, e);
+            throw advice == null ? e : e.copy(advice);
         } finally {
             limit.leave(request, call, failure, System.nanoTime());
         }

@@ -20,8 +20,7 @@ public final class ServerUnavailableException extends FlomException {
     }
 
     @Override
-    FlomException copy() {
-        return FailureKind.of(this)
-                .mark(new ServerUnavailableException(code(), String.valueOf(getMessage()), getCause()));
+    FlomException copy(String addition) {
+        return FailureKind.of(this).mark(new ServerUnavailableException(code(), getMessage() + addition, getCause()));
     }
 }

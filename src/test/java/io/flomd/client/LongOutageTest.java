@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -75,6 +76,22 @@ class LongOutageTest {
             await().atMost(LIMIT).until(failure, message -> !message.contains("maxOutageWaiters"));
             assertThat(worker).isNotDone();
             assertThat(notices).singleElement().asString().contains("127.0.0.1:" + port, "refused", "for up to ");
+        }
+    }
+
+    @Test
+    void callThatFailsAmongManyWaitingOnesNamesTheMissingLimit() {
+        ClientSettings settings = ClientSettings.builder(ServerAddress.tcp("127.0.0.1", port))
+                .lease(Duration.ofSeconds(30))
+                .build();
+        try (FlomClient client = new FlomClient(settings, ClientObserver.NONE)) {
+            List<CompletableFuture<HeldLock>> pages = Stream.of("/a", "/b", "/c")
+                    .map(name -> client.acquireAsync(request(name, 30)))
+                    .toList();
+            assertThatThrownBy(() -> client.acquire(request("/d", 2)))
+                    .isInstanceOf(ServerUnavailableException.class)
+                    .hasMessageContainingAll("refused", "4 calls were waiting", "maxOutageWaiters");
+            pages.forEach(page -> page.cancel(false));
         }
     }
 

@@ -4,6 +4,7 @@ import io.flomd.client.ClientSettings;
 import io.flomd.client.FailureKind;
 import io.flomd.client.FlomException;
 import io.flomd.client.Internals;
+import io.flomd.client.LockLostException;
 import io.flomd.client.LockRequest;
 import io.flomd.client.transport.Times;
 import java.util.Objects;
@@ -34,6 +35,9 @@ public final class OutageLimit {
 
     /** A shutdown outlasts an outage of this length, so that an election or a network pause fails no call. */
     static final long SHUTDOWN_WAIT_NANOS = 10_000_000_000L;
+
+    /** More waiting calls than this can use up the threads or database connections of a web application. */
+    private static final int WEB_WAITERS = 3;
 
     private final ClientSettings settings;
     private volatile @Nullable FlomException failure;
@@ -130,6 +134,20 @@ public final class OutageLimit {
                 onFailure(nowNanos);
             }
         }
+    }
+
+    /**
+     * Returns what to add to the message of a call that has waited in vain while no limit has kept such calls few, or
+     * null. The call must not have {@linkplain #leave left} yet.
+     */
+    public synchronized @Nullable String advice(LockRequest request, Call call, FlomException why) {
+        boolean hasWaitedInVain = FailureKind.of(why).isOutage() && !(why instanceof LockLostException);
+        return hasWaitedInVain
+                        && isShort(request, call)
+                        && waiting > WEB_WAITERS
+                        && settings.maxOutageWaiters() == Integer.MAX_VALUE
+                ? "; " + waiting + " calls were waiting, and a web application should limit them with maxOutageWaiters"
+                : null;
     }
 
     public synchronized long rejectedCount() {

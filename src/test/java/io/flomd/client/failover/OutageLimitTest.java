@@ -64,6 +64,23 @@ class OutageLimitTest {
     }
 
     @Test
+    void advisesALimitOnlyIfNoneIsSetAndMoreThanThreeShortCallsWait() {
+        Call call = new Call(0, true, null, null, null);
+        ServerUnavailableException outage = new ServerUnavailableException("refused", null);
+        enter(4, 10);
+        assertThat(limit.advice(request(10), call, outage)).isNull();
+
+        limit = new OutageLimit(ClientSettings.of(settings.server()));
+        enter(3, 10);
+        assertThat(limit.advice(request(10), call, outage)).isNull();
+        enter(1, 10);
+        assertThat(limit.advice(request(10), call, outage)).contains("4 calls", "maxOutageWaiters");
+        assertThat(limit.advice(request(300), call, outage)).isNull();
+        assertThat(limit.advice(request(10), call, Refusals.timeout(request(10), "held")))
+                .isNull();
+    }
+
+    @Test
     void countsEarlierShortCallsUntilTheyEnd() {
         enter(3, 30);
         enter(20, 300);
