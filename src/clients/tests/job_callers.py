@@ -123,6 +123,9 @@ class Library:
         call.tell(verb, *words)
         return call
 
+    def output(self) -> list[str]:
+        return list(self._program.output)
+
     def _follow(self) -> None:
         while (event := self._program.next_event())["event"] != "exit":
             self._calls[event["call"]].note(event)

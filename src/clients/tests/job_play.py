@@ -163,6 +163,11 @@ class Play:
     def _record(self) -> list[str]:
         return [attempt["outcome"] for attempt in reversed(self._service.job(self._name)["runs"])]
 
+    def has_warned_of_silence(self) -> None:
+        assert isinstance(self._client, Library)
+        (warning,) = (line for line in self._client.output() if f"'{self._name}'" in line.replace('"', "'"))
+        assert "the other" in warning and "stopped renewing its lease" in warning
+
     def _count_queued(self) -> int:
         return sum("the other" not in str(waiter) for waiter in self._service.waiters(self._name))
 
@@ -201,6 +206,9 @@ class FakePlay(Play):
 
     def has_long_lease(self) -> None:
         """Nothing shows the leases of a FakeClient."""
+
+    def has_warned_of_silence(self) -> None:
+        """The holders of a FakeClient cannot fall silent."""
 
     def period_ends(self) -> None:
         self.queues()

@@ -46,6 +46,7 @@ class Situation(NamedTuple):
 
 
 RUNS = "call works returns"
+BEHIND_DEAD_HOLDER = "earlier_dies_with_long_lease call works returns has_warned_of_silence"
 SUCCEEDED = "other_begins other_succeeds"
 FAILED = "other_begins other_fails"
 FOLLOWS = "call queues other_succeeds works returns"
@@ -125,7 +126,10 @@ SITUATIONS_OF_LIBRARIES = [
         run_id="a",
         retries=1,
     ),
-    Situation("dead holder with a long lease", f"earlier_dies_with_long_lease {RUNS}", [RAN], ["lost", "succeeded"]),
+    Situation("dead holder with a long lease", BEHIND_DEAD_HOLDER, [RAN], ["lost", "succeeded"]),
+    Situation(
+        "dead holder with a long lease, stated wait", BEHIND_DEAD_HOLDER, [RAN], ["lost", "succeeded"], wait=LONG
+    ),
     Situation("name busy for a minute", "occupy call lasts_a_minute names_holder", [BUSY], []),
     Situation(
         "two workers on the host are queued",

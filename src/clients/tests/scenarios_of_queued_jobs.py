@@ -98,7 +98,7 @@ def calls_with_different_run_ids_take_turns(stage: Stage) -> None:
 
 
 @scenario("python", "node")
-def a_call_with_a_run_id_outwaits_the_lease_of_a_killed_holder(stage: Stage) -> None:
+def a_call_with_a_run_id_outwaits_the_lease_of_a_killed_holder_and_says_why(stage: Stage) -> None:
     holder, caller = Caller(stage, ttl=70), Caller(stage)
     holder.start()
     holder.program.kill()
@@ -106,6 +106,20 @@ def a_call_with_a_run_id_outwaits_the_lease_of_a_killed_holder(stage: Stage) -> 
     caller.expect("working")
     caller.finish()
     assert outcomes(stage) == ["lost", "succeeded"]
+    (warning,) = (line for line in caller.warnings() if "stopped renewing" in line)
+    assert stage.name in warning and "job_driver" in warning
+
+
+@scenario(*ALL)
+def a_call_behind_a_live_holder_gives_no_warning(stage: Stage) -> None:
+    holder, caller = Caller(stage, ttl=15), Caller(stage)
+    holder.start()
+    caller.call(run="b")
+    eventually("questions across several renewals", lambda: stage.proxy.count("job/check") > 20)
+    holder.finish()
+    caller.expect("working")
+    caller.finish()
+    assert caller.warnings() == []
 
 
 @scenario()

@@ -68,16 +68,15 @@ class JobMessages {
   state() {
     const { state = '', run, detail, warning } = this.answer;
     const problem = { reason: state, detail };
-    if (state === 'failed')
-      throw new JobFailedError(`${this.#describe()}; another attempt needs more retries`, problem);
+    if (state === 'failed') throw new JobFailedError(`${this.describe()}; another attempt needs more retries`, problem);
     if (state === 'overrun')
-      throw new JobFailedError(`${this.#describe()}, so the run for ${run} cannot start`, problem);
+      throw new JobFailedError(`${this.describe()}, so the run for ${run} cannot start`, problem);
     // The success may not have done this caller's work.
-    if (state === 'succeeded' && warning) throw new JobFailedError(`${this.#describe()}; ${warning}`, problem);
-    if (state === 'late') throw new UnavailableError(this.#describe(), problem);
+    if (state === 'succeeded' && warning) throw new JobFailedError(`${this.describe()}; ${warning}`, problem);
+    if (state === 'late') throw new UnavailableError(this.describe(), problem);
     if (!['due', 'started', 'running', 'succeeded'].includes(state))
       throw new RefusedError(`unexpected response: ${quote(this.answer)}`);
-    if (warning) warn(`${this.#describe()}; ${warning}`);
+    if (warning) warn(`${this.describe()}; ${warning}`);
     return state;
   }
 
@@ -145,7 +144,7 @@ class JobMessages {
     }
   }
 
-  #describe() {
+  describe() {
     const { detail, holder } = this.answer;
     return `${this.subject}: ${detail}${holder ? ` (${quote(holder)})` : ''}`;
   }

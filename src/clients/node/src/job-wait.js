@@ -3,6 +3,7 @@
 const { clearTimeout, setTimeout } = require('./builtins.js').timers;
 const { isExpression } = require('./cron.js');
 const { UnavailableError, errorOf } = require('./errors.js');
+const { warn } = require('./job-messages.js');
 const { TRIGGER_MARGIN_MS, isFrequent } = require('./period.js');
 const { Deadline } = require('./time.js');
 
@@ -14,6 +15,8 @@ const { Deadline } = require('./time.js');
 const DEFAULT_WAIT_MS = 60_000;
 // After an outage, a question can overtake the report of an earlier run. A stated wait replaces this time.
 const LATE_REPORT_MS = 5000;
+// A live holder counts as silent only for a moment, while its renewal is under way.
+const QUIET_SILENCE_MS = 5000;
 const FIRST_CHECK_MS = 100;
 const MAX_CHECK_MS = 1000;
 
@@ -36,6 +39,8 @@ class JobWait {
   #hasOnlyMetOverrun = true;
   #isAnswered = true;
   #isLastAttempt = false;
+  #silenceMs = 0;
+  #hasWarned = false;
   /** @type {LockBusyError | undefined} why the call has not got the lock; one more question then decides how it ends */
   refusal;
 
@@ -118,6 +123,7 @@ class JobWait {
       if (!(error instanceof UnavailableError) || this.patienceMs <= 0) throw error;
       return (this.#isAnswered = false);
     }
+    this.#noteSilence();
     const awaitsOutcome =
       this.#statedMs === undefined && this.#needsOutcome && this.#messages.answer.state === 'running';
     this.#waitedMs += awaitsOutcome ? 0 : this.#pauseMs;
@@ -125,6 +131,17 @@ class JobWait {
     if (this.#statedMs === undefined && 'silent' in this.#messages.answer) this.#waitedMs = 0;
     if (this.#leftMs() > 0 && !this.isDue()) throw new SkippedError();
     return (this.#isAnswered = true);
+  }
+
+  /** A killed holder stalls its job until its lease expires, which would otherwise look like a hang. */
+  #noteSilence() {
+    this.#silenceMs = 'silent' in this.#messages.answer ? this.#silenceMs + this.#pauseMs : 0;
+    if (this.#silenceMs < QUIET_SILENCE_MS || this.#hasWarned) return;
+    this.#hasWarned = true;
+    warn(
+      `${this.#messages.describe()}; its holder has stopped renewing its lease, so this call waits until it returns ` +
+        'or the lease expires; a shorter ttlMs frees the locks of a killed job sooner',
+    );
   }
 
   /**

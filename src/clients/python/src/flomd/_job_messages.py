@@ -56,20 +56,20 @@ class JobMessages:
         answer = self.answer
         state, problem = str(answer.get("state")), {"reason": answer.get("state"), "detail": answer.get("detail")}
         if state == "failed":
-            raise JobFailedError(f"{self._describe()}; another attempt needs more retries", problem)
+            raise JobFailedError(f"{self.describe()}; another attempt needs more retries", problem)
         if state == "overrun":
-            raise JobFailedError(f"{self._describe()}, so the run for {answer['run']} cannot start", problem)
+            raise JobFailedError(f"{self.describe()}, so the run for {answer['run']} cannot start", problem)
         if state == "succeeded" and "warning" in answer:
             # The success may not have done this caller's work.
-            raise JobFailedError(f"{self._describe()}; {answer['warning']}", problem)
+            raise JobFailedError(f"{self.describe()}; {answer['warning']}", problem)
         if state == "late":
-            raise UnavailableError(self._describe(), problem)
+            raise UnavailableError(self.describe(), problem)
         if state in ("running", "succeeded"):
-            log.debug("%s", self._describe())
+            log.debug("%s", self.describe())
         elif state not in ("due", "started"):
             raise RefusedError(f"unexpected response: {answer!r}")
         if "warning" in answer:
-            log.warning("%s; %s", self._describe(), answer["warning"])
+            log.warning("%s; %s", self.describe(), answer["warning"])
         return state
 
     def send(self, step: str, status: int | None = None, is_patient: bool = True) -> None:
@@ -120,7 +120,7 @@ class JobMessages:
                 return
         reports.pop(number, None)
 
-    def _describe(self) -> str:
+    def describe(self) -> str:
         holder = f" ({self.answer['holder']!r})" if "holder" in self.answer else ""
         return f"the job {self.label}: {self.answer['detail']}{holder}"
 

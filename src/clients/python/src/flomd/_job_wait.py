@@ -14,6 +14,8 @@ from ._support import Deadline, log
 DEFAULT_WAIT = 60.0
 # After an outage, a question can overtake the report of an earlier run. A stated wait replaces this time.
 LATE_REPORT_TIME = 5.0
+# A live holder counts as silent only for a moment, while its renewal is under way.
+QUIET_SILENCE = 5.0
 FIRST_CHECK_INTERVAL = 0.1
 MAX_CHECK_INTERVAL = 1.0
 
@@ -39,6 +41,8 @@ class JobWait:
         self._next_check: Deadline | None = None
         self._has_only_met_overrun = True
         self._is_answered = True
+        self._silence = 0.0
+        self._has_warned = False
 
     def is_due(self) -> bool:
         """Return whether the latest answer lets the call ask for the lock, or raise the error that ends the call."""
@@ -96,6 +100,7 @@ class JobWait:
                 raise
             return False
         self._is_answered = True
+        self._note_silence()
         if self._stated is None and "silent" in self.messages.answer:
             # The lease of a silent holder can outlast the default wait.
             self._waited = 0.0
@@ -104,6 +109,17 @@ class JobWait:
         if self.left() > 0 and not self.is_due():
             raise SkippedError
         return True
+
+    def _note_silence(self) -> None:
+        """A killed holder stalls its job until its lease expires, which would otherwise look like a hang."""
+        self._silence = self._silence + self._pause if "silent" in self.messages.answer else 0.0
+        if self._silence >= QUIET_SILENCE and not self._has_warned:
+            self._has_warned = True
+            log.warning(
+                "%s; its holder has stopped renewing its lease, so this call waits until it returns or the lease "
+                "expires; a shorter ttl frees the locks of a killed job sooner",
+                self.messages.describe(),
+            )
 
     def _tolerates_overrun(self) -> bool:
         """A run that has begun while this call was queued is just another holder of the lock.

@@ -76,6 +76,9 @@ public final class JobCall {
     private final JobCaller caller;
     private final Supplier<JobMessage> newCaller;
     private final JobWait wait;
+    /** Null for the {@code flom} command, whose output cron would mail although the job then runs. */
+    private final @Nullable SilentHolder silentHolder;
+
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /** Identifies the run and the caller. The server allows each caller one attempt. */
@@ -136,6 +139,7 @@ public final class JobCall {
         this.details = once.details(caller.program(), nowMillis);
         this.wait = new JobWait(
                 caller.isLibrary() ? once.libraryWaitMillis(nowMillis) : once.waitMillis(nowMillis), request);
+        this.silentHolder = caller.isLibrary() ? new SilentHolder(subject()) : null;
         addWarning(once.advice(nowMillis));
     }
 
@@ -327,7 +331,7 @@ public final class JobCall {
         try {
             lock.acquire(
                     wait.isLimited() ? request.waitingAtMost(Duration.ofMillis(wait.forLockMillis())) : request,
-                    hasDefaultWait ? new ServerWait(serverWait().rule.watchedBy(watch)) : serverWait());
+                    waitInQueue(watch));
             if (hasDefaultWait && client.isShuttingDown) {
                 releaseUnused(lock);
                 throw cancelledByShutdown();
@@ -340,6 +344,23 @@ public final class JobCall {
                 requireSettled(refusal);
             }
             return false;
+        }
+    }
+
+    private ServerWait waitInQueue(RunWatch watch) {
+        if (hasDefaultWait) {
+            return new ServerWait(serverWait().rule.watchedBy(watch));
+        } else if (silentHolder == null) {
+            return serverWait();
+        }
+        return new ServerWait(serverWait()
+                .rule
+                .watchedBy(silentHolder.watch(() -> sender.askThroughLease(message(Step.CHECK, 0)))));
+    }
+
+    private void noteSilence(FlomMessage.@Nullable LockAnswer answer) {
+        if (silentHolder != null) {
+            silentHolder.onAnswer(answer, System.nanoTime());
         }
     }
 
@@ -385,6 +406,7 @@ public final class JobCall {
         public long getAsLong() {
             if (Times.hasPassed(nextNanos, System.nanoTime())) {
                 FlomMessage.LockAnswer answer = sender.askThroughLease(message(Step.CHECK, 0));
+                noteSilence(answer);
                 hasLeft = answer != null && isSettled(verdictOf(answer));
                 if (hasLeft) {
                     throw busy();
@@ -600,6 +622,7 @@ public final class JobCall {
         FlomMessage.LockAnswer answer = sender.send(
                 () -> message(step, 0), Call.begin(client.settings(), true).waiting(rule));
         wait.onAnswer();
+        noteSilence(answer);
         if (verdictOf(answer) == JobVerdict.REFUSED && first.isScheduled()) {
             requireSchedules(answer);
         } else if (step == Step.CHECK && verdictOf(answer) == JobVerdict.REFUSED && acceptsPlainCheck(rule)) {
