@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import io
 import json
 import pickle
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
-from wsgiref.handlers import SimpleHandler
+from collections.abc import Iterator
+from wsgiref.util import setup_testing_defaults
 
 import flomd
 from flomd import _support
@@ -43,14 +42,15 @@ def call(lock: flomd.Lock) -> None:
 
 
 def serve(lock: flomd.Lock) -> None:
-    """Make the call in a request of the standard library's WSGI server."""
+    """Make the call as a WSGI server does while it streams a response, after the application has returned."""
 
-    def application(_environ: object, start_response: Callable[..., object]) -> list[bytes]:
-        start_response("200 OK", [])
+    def body() -> Iterator[bytes]:
         call(lock)
-        return []
+        yield b""
 
-    SimpleHandler(io.BytesIO(), io.BytesIO(), sys.stderr, {"SERVER_PROTOCOL": "HTTP/1.1"}).run(application)
+    environ: dict[str, object] = {}
+    setup_testing_defaults(environ)
+    list(body())
 
 
 async def call_async(lock: flomd.Lock) -> None:

@@ -47,7 +47,7 @@ class Client:
             proxy preserves the client's address and port.
         max_outage_waiters: How many calls in this process may wait for a server once an outage is older than their
             wait time. Further calls raise UnavailableError. Calls that search for more than 30 seconds are exempt.
-            By default, the limit is 3 in the requests of a WSGI server. Other calls then have none, because a queue
+            By default, the limit is 3 in the threads of a WSGI server. Other calls then have none, because a queue
             consumer would fail one message after another.
     """
 

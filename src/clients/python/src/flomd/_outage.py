@@ -111,12 +111,14 @@ class Outage:
 
 
 def _serves_web_request() -> bool:
-    """Whether a WSGI application is among the callers. PEP 3333 gives its second parameter this name."""
+    """Whether a WSGI server or application is among the callers. PEP 3333 names their variable and its key."""
     frame = sys._getframe()
     while frame.f_back:
         frame = frame.f_back
-        if "start_response" in frame.f_code.co_varnames[: frame.f_code.co_argcount]:
-            return True
+        if "environ" in frame.f_code.co_varnames:
+            environ = frame.f_locals.get("environ")
+            if isinstance(environ, dict) and "wsgi.version" in environ:
+                return True
     return False
 
 
