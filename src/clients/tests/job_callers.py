@@ -123,8 +123,8 @@ class Library:
         call.tell(verb, *words)
         return call
 
-    def output(self) -> list[str]:
-        return list(self._program.output)
+    def log_lines(self) -> list[str]:
+        return [line for line in self._program.output if not line.startswith("{")]
 
     def _follow(self) -> None:
         while (event := self._program.next_event())["event"] != "exit":

@@ -151,6 +151,11 @@ class Play:
         """The rest of the lease is longer than the default wait."""
         self.earlier_dies(102)
 
+    def other_dies(self) -> None:
+        """Its lease leaves a caller more than half a minute to notice the silence."""
+        self._other_ttl = 60
+        self.other_begins()
+
     def other_succeeds(self) -> None:
         self._end(0)
 
@@ -165,7 +170,7 @@ class Play:
 
     def has_warned_of_silence(self) -> None:
         assert isinstance(self._client, Library)
-        (warning,) = (line for line in self._client.output() if f"'{self._name}'" in line.replace('"', "'"))
+        (warning,) = (line for line in self._client.log_lines() if f"'{self._name}'" in line.replace('"', "'"))
         assert "the other" in warning and "stopped renewing its lease" in warning
 
     def _count_queued(self) -> int:
@@ -240,6 +245,11 @@ class FakePlay(Play):
 
     def earlier_dies(self, ttl: int = 15) -> None:
         self.earlier_begins()
+        self.revoke()
+        eventually("the end of the other", lambda: self._other_call and self._other_call.outcome)
+
+    def other_dies(self) -> None:
+        self.other_begins()
         self.revoke()
         eventually("the end of the other", lambda: self._other_call and self._other_call.outcome)
 

@@ -130,6 +130,21 @@ SITUATIONS_OF_LIBRARIES = [
     Situation(
         "dead holder with a long lease, stated wait", BEHIND_DEAD_HOLDER, [RAN], ["lost", "succeeded"], wait=LONG
     ),
+    Situation(
+        "dead holder of the same run ID",
+        "other_dies call works returns has_warned_of_silence",
+        [RAN],
+        ["lost", "succeeded"],
+        run_id="a",
+        retries=1,
+    ),
+    Situation(
+        "dead holder of the same run, stated wait",
+        "other_dies call ends has_warned_of_silence",
+        [JOB_FAILED],
+        ["lost"],
+        wait=LONG,
+    ),
     Situation("name busy for a minute", "occupy call lasts_a_minute names_holder", [BUSY], []),
     Situation(
         "two workers on the host are queued",

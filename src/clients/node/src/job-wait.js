@@ -140,7 +140,7 @@ class JobWait {
     this.#hasWarned = true;
     warn(
       `${this.#messages.describe()}; its holder has stopped renewing its lease, so this call waits until it returns ` +
-        'or the lease expires; a shorter ttlMs frees the locks of a killed job sooner',
+        'or the lease expires',
     );
   }
 

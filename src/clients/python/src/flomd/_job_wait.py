@@ -117,7 +117,7 @@ class JobWait:
             self._has_warned = True
             log.warning(
                 "%s; its holder has stopped renewing its lease, so this call waits until it returns or the lease "
-                "expires; a shorter ttl frees the locks of a killed job sooner",
+                "expires",
                 self.messages.describe(),
             )
 

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns once if a library's job waits behind a run whose holder has fallen silent. A killed holder stalls its job until
- * its lease expires, which would otherwise look like a hang. Not thread-safe.
+ * Warns once if a library's job waits behind an attempt whose holder has fallen silent. A killed holder stalls its job
+ * until its lease expires, which would otherwise look like a hang. Not thread-safe.
  */
 final class SilentHolder {
     /** A live holder counts as silent only for a moment, while its renewal is under way. */
@@ -32,10 +32,8 @@ final class SilentHolder {
     /** Takes note of the answer to a question about the run, or with null, that a question had no answer. */
     void onAnswer(@Nullable LockAnswer answer, long nowNanos) {
         LeaseReplyAttributes reply = answer == null ? null : answer.lease();
-        if (answer == null
-                || reply == null
-                || JobSender.verdictOf(answer) != JobVerdict.OVERRUN
-                || reply.leftMillis() <= 0) {
+        JobVerdict verdict = answer == null ? null : JobSender.verdictOf(answer);
+        if (answer == null || reply == null || verdict == null || !verdict.meetsAttempt() || reply.leftMillis() <= 0) {
             isSilent = false;
         } else if (!isSilent) {
             isSilent = true;
@@ -45,7 +43,7 @@ final class SilentHolder {
             String holder = answer.holder() == null ? "" : " (" + answer.holder() + ")";
             OutageLog.warn(subject + EscapedText.plain(Refusals.why(reply) + holder)
                     + "; its holder has stopped renewing its lease, so this call waits until it returns or the lease"
-                    + " expires; a shorter lease frees the locks of a killed job sooner");
+                    + " expires");
         }
     }
 

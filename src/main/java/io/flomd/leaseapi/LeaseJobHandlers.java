@@ -106,7 +106,7 @@ record LeaseJobHandlers(LockEngine engine, EngineClock clock, Admission admissio
                         LeaseResponses.both(answer.warning(), verdict == JobVerdict.STARTED ? call.advice() : null),
                         null,
                         call.leftMillis(),
-                        (verdict == JobVerdict.OVERRUN && answer.retryInMillis() > 0) ? true : null));
+                        (verdict.meetsAttempt() && answer.retryInMillis() > 0) ? true : null));
     }
 
     /** Uses answers that a client needs no knowledge of pauses for: it skips a period, and fails for a run ID. */

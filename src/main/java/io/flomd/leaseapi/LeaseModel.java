@@ -143,7 +143,7 @@ final class LeaseModel {
      * @param holder the client whose attempt the detail describes
      * @param paused true if the state is running only because an operator has paused the job; otherwise absent
      * @param leftMillis with a cron expression, the time until the call is late
-     * @param silent true if the holder of the earlier run may be dead, so that a caller should wait; otherwise absent
+     * @param silent true if the holder of the attempt that is under way may be dead; otherwise absent
      */
     record RunState(
             String state,

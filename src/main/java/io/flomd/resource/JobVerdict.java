@@ -33,6 +33,11 @@ public enum JobVerdict {
     /** The element in the server's answer that tells {@link #PAUSED} from {@link #HOST_WAITS}. */
     public static final String PAUSED_ELEMENT = "paused";
 
+    /** Whether another caller's attempt is under way, at the same run or an earlier one. */
+    public boolean meetsAttempt() {
+        return this == RUNNING || this == OVERRUN;
+    }
+
     /** Returns the state in the server's answer. That of a pause is one that every client reads as a busy lock. */
     public String word() {
         return "job-"

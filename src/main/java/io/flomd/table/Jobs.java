@@ -264,7 +264,7 @@ public final class Jobs {
     }
 
     /**
-     * Whether a caller is turned away because of a client that may be dead: the holder of an earlier run, or the waiter
+     * Whether a caller is held up by a client that may be dead: the holder of its own or an earlier run, or the waiter
      * of the caller's host. Its lease will be renewed or expire, so the caller should ask again.
      *
      * @param outageMicros the monotonic time of the latest outage. No earlier renewal shows that a client is alive
@@ -274,7 +274,7 @@ public final class Jobs {
         JobRun running = job == null ? null : job.running();
         Lease caller = table.leases.find(key);
         SessionId blocker = null;
-        if (verdict == JobVerdict.OVERRUN && running != null) {
+        if (verdict.meetsAttempt() && running != null) {
             blocker = running.holder().lease();
         } else if (verdict == JobVerdict.HOST_WAITS && caller != null) {
             blocker = waiters.otherWaiter(caller.session, message);

@@ -213,7 +213,7 @@ class JobsTest {
         new Caller("b").tell(Step.WAIT);
         apply(new LockCommand.Tick(0, nowMicros, true));
         assertThat(new Caller("b").isBlockedBySilentClient(outageMicros)).isEqualTo(isSilent);
-        assertThat(new Caller("c").isBlockedBySilentClient(outageMicros)).isFalse();
+        assertThat(new Caller("c").isBlockedBySilentClient(outageMicros)).isEqualTo(isSilent);
         now += DAY;
         assertThat(new Caller("c").isBlockedBySilentClient(outageMicros)).isEqualTo(isSilent);
     }
